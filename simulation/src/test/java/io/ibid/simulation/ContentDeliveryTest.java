@@ -373,8 +373,10 @@ class ContentDeliveryTest {
         scene.connect(till, scene.server);
         scene.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
 
-        scene.lab.write(till, t -> assertThat(t.giveUpRefused(PHOTOS, DocumentId.of(Value.of("p"))))
-                .isTrue());
+        scene.lab.write(
+                till,
+                t -> assertThat(t.giveUpRefused(PHOTOS, DocumentId.of(Value.of("p"))))
+                        .isTrue());
 
         assertThat(undelivered(till)).hasSize(1);
         scene.awaitDelivery(till, photo);

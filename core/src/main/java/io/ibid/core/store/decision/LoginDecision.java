@@ -264,10 +264,10 @@ public final class LoginDecision {
         int user = retained.presentUser();
         List<Change.DocumentChange> writes = new ArrayList<>();
         List<SidePut> puts = new ArrayList<>();
-        retained.forEachSuspension(suspended -> {
+        retained.forEachSuspension(user, suspended -> {
             DocumentKey key = suspended.key();
             Suspension was = suspended.suspension();
-            Record copy = suspended.user() == user && was.wasVisible() && maySee(key) ? retained.get(key) : null;
+            Record copy = was.wasVisible() && maySee(key) ? retained.get(key) : null;
             if (copy != null) {
                 Pending stored = Pending.load(image, key);
                 Delta delta = copy.document().extract(Known.NOTHING);

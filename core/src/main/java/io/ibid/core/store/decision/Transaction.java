@@ -319,7 +319,8 @@ public final class Transaction implements Target {
     private boolean giveUp(DocumentKey key, @Nullable String userId, Predicate<UndeliveredContents.Entry> isMeant) {
         int user = retainer.user(userId);
         boolean hadCopy = retainer.giveUp(key, user);
-        List<SidePut> contents = retainer.contentRemovals(key, user, isMeant.and(content -> retainer.isOf(userId, content)));
+        List<SidePut> contents =
+                retainer.contentRemovals(key, user, isMeant.and(content -> retainer.isOf(userId, content)));
         sidePuts.addAll(contents);
         if (user != retainer.presentUser()) {
             return hadCopy || !contents.isEmpty();

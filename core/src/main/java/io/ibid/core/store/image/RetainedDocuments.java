@@ -65,7 +65,7 @@ public final class RetainedDocuments {
     }
 
     /** A copy that is suspended. */
-    public record Suspended(int user, DocumentKey key, Suspension suspension) {}
+    public record Suspended(DocumentKey key, Suspension suspension) {}
 
     public RetainedDocuments(Image image) {
         this.image = image;
@@ -196,12 +196,12 @@ public final class RetainedDocuments {
         return value == null ? null : Corruption.read(stored, () -> Suspension.read(value));
     }
 
-    /** Visits the suspended copies of all users until the visitor returns false. Returns whether it has accepted all. */
-    public boolean forEachSuspension(Predicate<Suspended> visitor) {
-        return forEach(RetainedKeys.prefix(RetainedKeys.SUSPENSION), cursor -> {
+    /** Visits a user's suspended copies until the visitor returns false. Returns whether it has accepted all. */
+    public boolean forEachSuspension(int user, Predicate<Suspended> visitor) {
+        return forEach(RetainedKeys.suspensions(user), cursor -> {
             byte[] key = cursor.key();
             Suspension suspension = Corruption.read(key, () -> Suspension.read(cursor.value()));
-            return visitor.test(new Suspended(RetainedKeys.user(key), document(key), suspension));
+            return visitor.test(new Suspended(document(key), suspension));
         });
     }
 

@@ -37,9 +37,14 @@ public final class RetainedKeys {
                 .toByteArray();
     }
 
+    /** What the keys of all suspensions of a user begin with. */
+    public static byte[] suspensions(int user) {
+        return start(SUSPENSION).varint(user).toByteArray();
+    }
+
     public static byte[] suspension(int user, int collection, DocumentId id) {
-        return start(SUSPENSION)
-                .varint(user)
+        return new ByteWriter(64)
+                .bytes(suspensions(user))
                 .varint(collection)
                 .bytes(id.orderedKey())
                 .toByteArray();

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /** The undelivered changes and deletions: those in stored documents, and those in the retained copies of all users. Any thread. */
 final class UndeliveredDocuments implements UndeliveredSource {
@@ -81,8 +80,8 @@ final class UndeliveredDocuments implements UndeliveredSource {
     public long syncedUpTo(Published now, boolean isServer) {
         long[] least = {Long.MAX_VALUE};
         RetainedDocuments retained = now.retained();
-        forEachToward(retained, isServer, copy -> {
-            if (copy.user() == retained.presentUser()) {
+        retained.forEachSuspension(retained.presentUser(), copy -> {
+            if (deliveries.endsAt(isServer, copy.key().collection())) {
                 least[0] = Math.min(least[0], copy.suspension().after());
             }
             return true;
@@ -92,15 +91,14 @@ final class UndeliveredDocuments implements UndeliveredSource {
 
     @Override
     public boolean holdsBack(Published now, long commit) {
-        return !forEachToward(
-                now.retained(),
-                true,
-                copy -> commit <= copy.suspension().after()
-                        || commit > copy.suspension().upTo());
+        RetainedDocuments retained = now.retained();
+        return !retained.users().stream()
+                .allMatch(user -> retained.forEachSuspension(user, copy -> !holdsBack(copy, commit)));
     }
 
-    private boolean forEachToward(RetainedDocuments retained, boolean isServer, Predicate<Suspended> visitor) {
-        return retained.forEachSuspension(
-                copy -> !deliveries.endsAt(isServer, copy.key().collection()) || visitor.test(copy));
+    private boolean holdsBack(Suspended copy, long commit) {
+        return commit > copy.suspension().after()
+                && commit <= copy.suspension().upTo()
+                && deliveries.endsAt(true, copy.key().collection());
     }
 }
