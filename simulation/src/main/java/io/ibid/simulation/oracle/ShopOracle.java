@@ -303,6 +303,9 @@ public final class ShopOracle {
 
     /** The first write or content of a present user that the server lacks, although that user may write it; null for none. */
     public @Nullable Violation undelivered() {
+        if (peers.get(SERVER).process() == null) {
+            return new Violation("I16", "the server has not started again after its last fault");
+        }
         for (Write write : writes) {
             if (isOfPresentUser(write) && claims.user(write.device()).rights().mayWrite(write.key) && isOwed(write)) {
                 if (!hasReached(SERVER, write)) {
