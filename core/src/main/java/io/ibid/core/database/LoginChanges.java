@@ -116,7 +116,7 @@ final class LoginChanges {
     private void sweep(Rights rights, LoginDecision login, LoginDecision.Sweep sweep) {
         submit(sweep::step, decided -> {
             sweep.attachments().forEach(database.attachments()::discard);
-            if (!sweep.isAtEnd()) {
+            if (!sweep.isAtEnd() && !isSuperseded(rights)) {
                 sweep(rights, login, sweep);
                 return;
             }
@@ -128,6 +128,11 @@ final class LoginChanges {
             }
             restore(login);
         });
+    }
+
+    /** A later login sweeps by its own rules. Sessions already follow those, and would bring back whatever an earlier sweep evicts. */
+    private boolean isSuperseded(Rights rights) {
+        return newest != null && newest.userId() != null && !newest.equals(rights);
     }
 
     private void repeatOnceScopesAreKnown(Rights rights) {
