@@ -19,6 +19,7 @@ import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.store.record.VersionSignature;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.shared.SessionContext;
@@ -39,6 +40,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -481,16 +483,7 @@ class ReadOnlyRelayTest {
         Lab.process(till).database().sync().intercept(new Interceptor() {
             @Override
             public Message inbound(SessionContext session, Message message) {
-                return message instanceof Message.Chunk c
-                        ? new Message.Chunk(
-                                c.lane(),
-                                c.sequence(),
-                                c.readAt(),
-                                c.tags(),
-                                c.length(),
-                                c.entries().stream().map(change).toList(),
-                                c.checkpoint())
-                        : message;
+                return message instanceof Message.Chunk chunk ? withEntries(chunk, change) : message;
             }
         });
         connect(till, gateway);
@@ -498,11 +491,32 @@ class ReadOnlyRelayTest {
         return till;
     }
 
-    private static Message.Entry withOtherValues(Message.Entry entry) {
+    private static Message.Chunk withEntries(Message.Chunk c, UnaryOperator<Message.Entry> change) {
+        List<Message.Entry> entries = c.entries().stream().map(change).toList();
+        return new Message.Chunk(c.lane(), c.sequence(), c.readAt(), c.tags(), c.length(), entries, c.checkpoint());
+    }
+
+    private static Message.Hello withStore(Message.Hello h, StoreId store) {
+        return new Message.Hello(
+                h.protocol(),
+                h.databaseId(),
+                h.peerKey(),
+                store,
+                h.isServer(),
+                h.head(),
+                h.hlc(),
+                h.nonce(),
+                h.capabilities(),
+                h.frameBytesMax(),
+                h.tombstoneTtlHours(),
+                h.credential());
+    }
+
+    private static Message.Entry withOtherValues(Message.Entry entry, boolean isComplete) {
         Delta d = entry.delta();
         Slots slots = d.slots().copy();
         slots.put(slots.key(1), Slot.of(slots.slot(1).dot(0), new Cell.Register(Value.of(0))));
-        return new Message.Entry(entry.key(), new Delta(d.vv(), d.reap(), d.epochs(), slots, true, d.floor(), d.hint()))
+        return new Message.Entry(entry.key(), new Delta(d.vv(), d.reap(), d.epochs(), slots, isComplete, d.floor(), d.hint()))
                 .withSignature(entry.signature());
     }
 
@@ -516,7 +530,7 @@ class ReadOnlyRelayTest {
         setPrice(server, "tea", 2);
         SimulatedPeer gateway = till(server);
         List<UnaryOperator<Message.Entry>> changes = List.of(
-                ReadOnlyRelayTest::withOtherValues,
+                entry -> withOtherValues(entry, true),
                 entry -> as(MENU, "cake", entry),
                 entry -> entry.withSignature(null),
                 entry -> entry.withSignature(new VersionSignature(new byte[69], null)),
@@ -528,6 +542,37 @@ class ReadOnlyRelayTest {
         }
         assertThat(price(tillBehind(gateway, entry -> as(MENU, "tea", entry)), "tea"))
                 .isEqualTo("2");
+    }
+
+    @Test
+    void what_a_gateway_has_staged_under_the_servers_store_id_is_not_reused_for_the_server() {
+        setPrice(server, "tea", 2);
+        SimulatedPeer gateway = till(server);
+        lab.run(2_000);
+        StoreId serversStore = Lab.process(server).database().store().storeId();
+        SimulatedPeer till = till();
+        Lab.process(till).database().sync().intercept(new Interceptor() {
+            @Override
+            public @Nullable Message inbound(SessionContext session, Message message) {
+                return switch (message) {
+                    case Message.Hello hello -> withStore(hello, serversStore);
+                    case Message.Chunk chunk -> withEntries(chunk, entry -> withOtherValues(entry, false));
+                    case Message.Cut cut -> null;
+                    default -> message;
+                };
+            }
+        });
+        lab.recordFrames();
+        connect(till, gateway);
+        lab.run(2_000);
+        assertThat(entries(gateway, till)).hasSize(1);
+        Lab.process(till).database().sync().disconnect(gateway.address());
+        lab.run(100);
+
+        Lab.process(till).database().sync().intercept(new Interceptor() {});
+        connect(till, server);
+        lab.run(2_000);
+        assertThat(price(till, "tea")).isEqualTo("2");
     }
 
     @Test
@@ -607,7 +652,7 @@ class ReadOnlyRelayTest {
                     server, t -> IntStream.range(0, 20).forEach(i -> Lab.insert(t, MENU, "item" + i, "price", i + 1)));
             SimulatedPeer gateway = till(server);
             SimulatedPeer till = till(gateway);
-            SimulatedPeer deceived = tillBehind(gateway, ReadOnlyRelayTest::withOtherValues);
+            SimulatedPeer deceived = tillBehind(gateway, entry -> withOtherValues(entry, true));
             device(TILL, Release.V0_2_0, gateway);
             lab.run(2_000);
             for (int i = 0; i < 20; i++) {

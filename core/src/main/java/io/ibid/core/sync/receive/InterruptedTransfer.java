@@ -1,17 +1,20 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.sync.peer.RemotePeer;
 import java.util.List;
 import java.util.function.Predicate;
 
 /**
  * What an ended session leaves to the next one with the same sender.
  *
+ * @param peer the remote peer that has claimed the sender's store id
  * @param grant the rights under which the sender has picked the changes
  * @param lanes the lanes that can resume from a checkpoint
  * @param reusable all staged changes, those of the lanes included, for {@link ReusableSegments}
  */
-record InterruptedTransfer(Grant grant, List<InterruptedLane> lanes, List<Segment> reusable) {
+record InterruptedTransfer(PeerKey peer, Grant grant, List<InterruptedLane> lanes, List<Segment> reusable) {
     boolean isEmpty() {
         return lanes.isEmpty() && reusable.isEmpty();
     }
@@ -20,13 +23,27 @@ record InterruptedTransfer(Grant grant, List<InterruptedLane> lanes, List<Segmen
     InterruptedTransfer withoutLanes(Predicate<InterruptedLane> isVoid) {
         lanes.stream().filter(isVoid).forEach(InterruptedLane::discard);
         return new InterruptedTransfer(
-                grant, lanes.stream().filter(isVoid.negate()).toList(), reusable);
+                peer, grant, lanes.stream().filter(isVoid.negate()).toList(), reusable);
     }
 
-    /** A lane is applied under the rights of the session that closes it, so it must not pass from one user or set of rules to another. */
-    InterruptedTransfer under(Grant next) {
-        return withoutLanes(any ->
-                !next.userId().equals(grant.userId()) || !next.permissions().equals(grant.permissions()));
+    /**
+     * Discards what must not pass to the next session, under whose rights it would be applied. A lane needs the same user and rights. A
+     * segment may also pass to another login of the same peer, but not to another peer: its hash does not cover its values.
+     */
+    InterruptedTransfer passedTo(RemotePeer next) {
+        if (next.grant().userId().equals(grant.userId()) && next.grant().permissions().equals(grant.permissions())) {
+            return this;
+        }
+        if (next.peerKey().equals(peer)) {
+            return withoutLanes(any -> true);
+        }
+        discard();
+        return new InterruptedTransfer(peer, grant, List.of(), List.of());
+    }
+
+    /** Leaves the reusable segments to the caller. */
+    InterruptedTransfer onlyLanes() {
+        return new InterruptedTransfer(peer, grant, lanes, List.of());
     }
 
     void discard() {

@@ -136,23 +136,23 @@ public final class Receiver {
             then.run();
             return;
         }
-        context.registry()
-                .staging()
-                .write(
-                        new Batch(),
-                        ignored -> context.session().event(() -> {
-                            InterruptedTransfer transfer = interrupted.take(context.sender());
-                            if (transfer == null) {
-                                then.run();
-                            } else {
-                                // The checkpoints stay in the registry until RESUME, since an eviction may still void
-                                // them.
-                                interrupted.keep(
-                                        context.sender(),
-                                        new InterruptedTransfer(transfer.grant(), transfer.lanes(), List.of()));
-                                reusable.offer(transfer.reusable(), then);
-                            }
-                        }));
+        context.registry().staging().write(new Batch(), ignored -> context.session().event(() -> offerFlushed(then)));
+    }
+
+    private void offerFlushed(Runnable then) {
+        InterruptedTransfer transfer = takeInterrupted();
+        if (transfer == null) {
+            then.run();
+            return;
+        }
+        // The checkpoints stay in the registry until RESUME, since an eviction may still void them.
+        context.registry().interrupted().keep(context.sender(), transfer.onlyLanes());
+        reusable.offer(transfer.reusable(), then);
+    }
+
+    private @Nullable InterruptedTransfer takeInterrupted() {
+        InterruptedTransfer transfer = context.registry().interrupted().take(context.sender());
+        return transfer == null ? null : transfer.passedTo(context.remote());
     }
 
     /**
@@ -203,13 +203,12 @@ public final class Receiver {
     }
 
     private List<InterruptedLane> takeInterruptedLanes() {
-        InterruptedTransfer transfer = context.registry().interrupted().take(context.sender());
+        InterruptedTransfer transfer = takeInterrupted();
         if (transfer == null) {
             return List.of();
         }
         transfer.reusable().forEach(Segment::discard); // of an older session that has ended just now
-        return transfer.under(context.remote().grant())
-                .withoutLanes(lane -> !Segment.areFlushed(lane.segments()))
+        return transfer.withoutLanes(lane -> !Segment.areFlushed(lane.segments()))
                 .lanes();
     }
 
@@ -493,7 +492,7 @@ public final class Receiver {
             }
         }
         interrupted.addAll(lanes.interruptBackfills(writer.isBusy()));
-        return new InterruptedTransfer(context.remote().grant(), interrupted, staged);
+        return new InterruptedTransfer(context.remote().peerKey(), context.remote().grant(), interrupted, staged);
     }
 
     /** The partial entries, the segments of this session, and those of earlier ones that it has not used; each once. */

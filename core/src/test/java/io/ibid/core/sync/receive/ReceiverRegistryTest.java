@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReceiverRegistryTest {
     private static final StoreId SENDER = new StoreId(1, 2);
+    private static final PeerKey PEER = PeerKey.of(new byte[PeerKey.LENGTH]);
 
     private final List<String> calls = new ArrayList<>();
     private final List<Runnable> runningTimers = new ArrayList<>();
@@ -52,7 +53,7 @@ class ReceiverRegistryTest {
                     new MemoryStorage(),
                     new MemoryStorage(),
                     memory),
-            SyncConfig.of("t", PeerKey.of(new byte[PeerKey.LENGTH]), false),
+            SyncConfig.of("t", PEER, false),
             new TokenCache(),
             progressive);
     private final SessionContext older = recording(SessionContext.class, "older");
@@ -71,7 +72,7 @@ class ReceiverRegistryTest {
     private InterruptedTransfer transfer() {
         Segment segment = new Segment(new Blocks(registry.staging().newAllowance()), false);
         segment.add(new byte[100], Batch::new);
-        return new InterruptedTransfer(Grant.UNRESTRICTED, List.of(), List.of(segment));
+        return new InterruptedTransfer(PEER, Grant.UNRESTRICTED, List.of(), List.of(segment));
     }
 
     private long stagedBytes() {
@@ -91,7 +92,7 @@ class ReceiverRegistryTest {
         assertThat(stagedBytes()).isZero();
 
         registry.sessionEnded(
-                SENDER, olderFirst ? newer : older, new InterruptedTransfer(Grant.UNRESTRICTED, List.of(), List.of()));
+                SENDER, olderFirst ? newer : older, new InterruptedTransfer(PEER, Grant.UNRESTRICTED, List.of(), List.of()));
         runningTimers.getFirst().run();
         assertThat(calls).containsExactly("progressive sync ended");
     }
