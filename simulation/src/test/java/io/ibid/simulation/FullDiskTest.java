@@ -2,9 +2,16 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.database.Write;
+import io.ibid.core.database.WritePath;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Decided;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.change.Change;
 import io.ibid.core.store.check.Check;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -143,6 +150,74 @@ class FullDiskTest {
         lab.run(5_000);
         assertThat(Lab.field(server, "orders", "second", "n")).isEqualTo("2");
         assertThat(syncedUpTo()).isEqualTo(Lab.head(device));
+    }
+
+    @Test
+    void a_rejected_unit_waits_for_the_progressive_batch_that_has_overtaken_it() {
+        Lab showing = Lab.showing(20_000);
+        SimulatedPeer sender = showing.peer(true);
+        SimulatedPeer receiver = showing.peer(false);
+        showing.start(sender, List.of());
+        showing.start(receiver, List.of(sender), ORDERS);
+        showing.write(sender, transaction -> {
+            for (int i = 0; i < 300; i++) {
+                Lab.insert(transaction, "menu", "m" + i, "text", "x".repeat(200));
+            }
+        });
+        showing.run(1_000);
+        showing.subscribe(receiver, "SELECT * FROM menu");
+        showing.run(1_000);
+        assertThat(Lab.knows(receiver, "menu", "m0")).isTrue();
+
+        Lab.process(receiver).database().sync().intercept(new Interceptor() {
+            @Override
+            public Message inbound(SessionContext session, Message message) {
+                if (message instanceof Message.Cut) {
+                    receiver.disk().inject(Fault.DISK_FULL);
+                }
+                return message;
+            }
+        });
+        showing.write(sender, transaction -> Lab.insert(transaction, "orders", "second", "n", 2));
+        for (int waitedMs = 0; !isReadOnly(receiver); waitedMs++) {
+            assertThat(waitedMs).isLessThan(1_000);
+            showing.run(1);
+        }
+        Lab.process(receiver).database().sync().intercept(new Interceptor() {});
+        receiver.disk().repair();
+
+        // The next batch still waits for the write lock when the unit is due again.
+        WritePath writer = Lab.process(receiver).database().writer();
+        writer.request(new IdleWrite());
+        showing.run(3_000);
+        writer.release();
+        showing.run(10_000);
+        assertThat(Lab.knows(receiver, "orders", "second")).isTrue();
+        assertThat(Lab.knows(receiver, "menu", "m99")).isTrue();
+    }
+
+    /** Holds the write lock, like an open transaction of the app. */
+    private record IdleWrite() implements Write {
+        @Override
+        public String who() {
+            return "The test";
+        }
+
+        @Override
+        public Decision decision() {
+            return head -> Change.NOTHING;
+        }
+
+        @Override
+        public boolean isShared() {
+            return false;
+        }
+
+        @Override
+        public void granted() {}
+
+        @Override
+        public void done(Decided decided) {}
     }
 
     private Value.Struct serverRow(String collection) {

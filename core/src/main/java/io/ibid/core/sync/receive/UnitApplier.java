@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * RECEIVING --CUT--&gt; SEALED --&gt; COMMITTING --&gt; DURABLE ------ACK--&gt; RECEIVING
  *                                          --&gt; MISSING_BASE --NEED-&gt; RECEIVING
- *                                          --&gt; FAILED -----------&gt; COMMITTING
+ *                                          --&gt; FAILED -----------&gt; SEALED
  * </pre>
  *
  * Loop only.
@@ -51,7 +51,7 @@ final class UnitApplier {
                 case COMMITTING -> next == DURABLE || next == MISSING_BASE || next == FAILED;
                 case DURABLE -> next == RECEIVING;
                 case MISSING_BASE -> next == RECEIVING || next == COMMITTING;
-                case FAILED -> next == COMMITTING;
+                case FAILED -> next == SEALED;
             };
         }
 
@@ -202,7 +202,10 @@ final class UnitApplier {
             case Decided.Failed(Throwable cause)
             when StorageRetry.isDue(cause, failures) -> {
                 failures++;
-                context.retryLater(this::commit);
+                context.retryLater(() -> {
+                    phase = phase.transitionTo(Phase.SEALED, this);
+                    commitIfReady();
+                });
             }
             case Decided.Failed(Throwable cause) ->
                 context.session()
