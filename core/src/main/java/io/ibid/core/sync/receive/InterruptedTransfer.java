@@ -19,6 +19,10 @@ record InterruptedTransfer(PeerKey peer, Grant grant, List<InterruptedLane> lane
         return lanes.isEmpty() && reusable.isEmpty();
     }
 
+    boolean isFlushed() {
+        return Segment.areFlushed(reusable) && lanes.stream().allMatch(lane -> Segment.areFlushed(lane.segments()));
+    }
+
     /** Discards the lanes that must start again. Their changes stay reusable. */
     InterruptedTransfer withoutLanes(Predicate<InterruptedLane> isVoid) {
         lanes.stream().filter(isVoid).forEach(InterruptedLane::discard);

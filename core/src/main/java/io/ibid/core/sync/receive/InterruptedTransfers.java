@@ -30,8 +30,10 @@ final class InterruptedTransfers {
         }
     }
 
-    boolean contains(StoreId sender) {
-        return bySender.containsKey(sender);
+    /** Whether nothing that is kept for the sender waits for a write to the scratch storage. */
+    boolean isFlushed(StoreId sender) {
+        Kept kept = bySender.get(sender);
+        return kept == null || kept.transfer.isFlushed();
     }
 
     /** Removes and returns the sender's transfer, which the caller resumes or discards; null if there is none. */

@@ -1,7 +1,6 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.storage.Batch;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.read.Published;
@@ -125,21 +124,14 @@ public final class Receiver {
         Published snapshot = context.host().published();
         ResumeToken token = tokens.load(snapshot);
         startedWithoutToken = !tokens.hasPosition();
-        readEvictions(
-                snapshot, token == null ? Long.MAX_VALUE : token.asOf(), evicted -> offerStaged(() -> resume(evicted)));
+        readEvictions(snapshot, token == null ? Long.MAX_VALUE : token.asOf(), evicted -> {
+            Runnable offer = () -> offerStaged(() -> resume(evicted));
+            context.registry().afterFlush(context.sender(), context.session(), offer);
+        });
     }
 
-    /** Offers what an interrupted session has staged, once its last writes to the scratch storage have finished. */
+    /** Offers what an interrupted session has staged. */
     private void offerStaged(Runnable then) {
-        InterruptedTransfers interrupted = context.registry().interrupted();
-        if (!interrupted.contains(context.sender())) {
-            then.run();
-            return;
-        }
-        context.registry().staging().write(new Batch(), ignored -> context.session().event(() -> offerFlushed(then)));
-    }
-
-    private void offerFlushed(Runnable then) {
         InterruptedTransfer transfer = takeInterrupted();
         if (transfer == null) {
             then.run();

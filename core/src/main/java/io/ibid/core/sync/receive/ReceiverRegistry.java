@@ -1,6 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.Env;
+import io.ibid.core.storage.Batch;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.StoreId;
@@ -107,6 +108,18 @@ public final class ReceiverRegistry {
     }
 
     // ---- interrupted transfers
+
+    /**
+     * Continues the session once the sender's interrupted transfer can be read. Mostly that is at once, and then the scratch storage is left
+     * alone: it may be unopened, or on a full disk.
+     */
+    void afterFlush(StoreId sender, SessionContext session, Runnable then) {
+        if (interrupted.isFlushed(sender)) {
+            then.run();
+        } else {
+            staging.write(new Batch(), ignored -> session.event(then));
+        }
+    }
 
     /** An eviction may remove documents on which interrupted backfills build. */
     public void onCommit(Commit commit) {

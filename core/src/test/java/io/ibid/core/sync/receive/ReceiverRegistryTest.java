@@ -117,6 +117,16 @@ class ReceiverRegistryTest {
         assertThat(stagedBytes()).isEqualTo(100);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_session_uses_the_scratch_storage_only_to_wait_for_a_write_in_flight(boolean isFlushed) {
+        InterruptedTransfer transfer = transfer();
+        transfer.reusable().getFirst().seal(1, null, () -> isFlushed);
+        registry.interrupted().keep(SENDER, transfer);
+        registry.afterFlush(SENDER, newer, () -> calls.add("continued"));
+        assertThat(calls).containsExactly(isFlushed ? "continued" : "offload run");
+    }
+
     @Test
     void a_transfer_that_is_not_resumed_is_discarded_after_a_day() {
         registry.interrupted().keep(SENDER, transfer());
