@@ -179,10 +179,10 @@ class DocumentBoundsTest extends SessionScene {
         Tuning tuning =
                 Tuning.production().with(SyncThreshold.SMALL_VECTOR_ACTORS, 3).with(SyncThreshold.SMALL_ENTRY_DOTS, 5);
         try (Tuning.Scope scope = tuning.install()) {
-            assertThat(EntryBounds.violation(key, written(3, 5), 100, false)).isNull();
+            assertThat(EntryBounds.violation(key, written(3, 5), 100, false, 0)).isNull();
             for (Delta large : List.of(written(4, 4), written(1, 6))) {
-                assertThat(EntryBounds.violation(key, large, 100, false)).isEqualTo(SetAsideReason.BOUNDS);
-                assertThat(EntryBounds.violation(key, large, 100, true)).isNull();
+                assertThat(EntryBounds.violation(key, large, 100, false, 0)).isEqualTo(SetAsideReason.BOUNDS);
+                assertThat(EntryBounds.violation(key, large, 100, true, 0)).isNull();
             }
         }
     }

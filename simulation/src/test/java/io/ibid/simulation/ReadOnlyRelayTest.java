@@ -516,7 +516,8 @@ class ReadOnlyRelayTest {
         Delta d = entry.delta();
         Slots slots = d.slots().copy();
         slots.put(slots.key(1), Slot.of(slots.slot(1).dot(0), new Cell.Register(Value.of(0))));
-        return new Message.Entry(entry.key(), new Delta(d.vv(), d.reap(), d.epochs(), slots, isComplete, d.floor(), d.hint()))
+        return new Message.Entry(
+                        entry.key(), new Delta(d.vv(), d.reap(), d.epochs(), slots, isComplete, d.floor(), d.hint()))
                 .withSignature(entry.signature());
     }
 

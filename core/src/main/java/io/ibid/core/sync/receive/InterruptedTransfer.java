@@ -35,7 +35,8 @@ record InterruptedTransfer(PeerKey peer, Grant grant, List<InterruptedLane> lane
      * segment may also pass to another login of the same peer, but not to another peer: its hash does not cover its values.
      */
     InterruptedTransfer passedTo(RemotePeer next) {
-        if (next.grant().userId().equals(grant.userId()) && next.grant().permissions().equals(grant.permissions())) {
+        if (next.grant().userId().equals(grant.userId())
+                && next.grant().permissions().equals(grant.permissions())) {
             return this;
         }
         if (next.peerKey().equals(peer)) {

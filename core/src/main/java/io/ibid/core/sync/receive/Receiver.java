@@ -484,7 +484,8 @@ public final class Receiver {
             }
         }
         interrupted.addAll(lanes.interruptBackfills(writer.isBusy()));
-        return new InterruptedTransfer(context.remote().peerKey(), context.remote().grant(), interrupted, staged);
+        return new InterruptedTransfer(
+                context.remote().peerKey(), context.remote().grant(), interrupted, staged);
     }
 
     /** The partial entries, the segments of this session, and those of earlier ones that it has not used; each once. */

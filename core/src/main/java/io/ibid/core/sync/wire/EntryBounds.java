@@ -27,13 +27,8 @@ public final class EntryBounds {
      *
      * @param recordBytes the size of the stored record that the delta comes from
      * @param takesLargeVectors whether the reader has announced {@link Message.Hello#LARGE_VECTORS}
+     * @param signatureBytes 0 for an entry without a signature
      */
-    public static @Nullable SetAsideReason violation(
-            DocumentKey key, Delta delta, int recordBytes, boolean takesLargeVectors) {
-        return violation(key, delta, recordBytes, takesLargeVectors, 0);
-    }
-
-    /** Likewise, for an entry with a signature of so many bytes. */
     public static @Nullable SetAsideReason violation(
             DocumentKey key, Delta delta, int recordBytes, boolean takesLargeVectors, int signatureBytes) {
         if (!takesLargeVectors && hasLargeVector(delta)) {

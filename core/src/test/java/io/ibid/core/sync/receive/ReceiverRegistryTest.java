@@ -92,7 +92,9 @@ class ReceiverRegistryTest {
         assertThat(stagedBytes()).isZero();
 
         registry.sessionEnded(
-                SENDER, olderFirst ? newer : older, new InterruptedTransfer(PEER, Grant.UNRESTRICTED, List.of(), List.of()));
+                SENDER,
+                olderFirst ? newer : older,
+                new InterruptedTransfer(PEER, Grant.UNRESTRICTED, List.of(), List.of()));
         runningTimers.getFirst().run();
         assertThat(calls).containsExactly("progressive sync ended");
     }
