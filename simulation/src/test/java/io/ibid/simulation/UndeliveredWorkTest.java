@@ -19,6 +19,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
@@ -306,6 +307,25 @@ class UndeliveredWorkTest {
         assertAllSynced();
         assertThat(Lab.knows(till, PHOTOS, "a/1")).isFalse();
         assertThat(shops.wasSent(till, "a secret")).isFalse();
+    }
+
+    /** If the tombstone stayed, every new remote peer would be offered it, and would refuse it. */
+    @Test
+    void a_delivered_deletion_that_may_no_longer_be_read_holds_nothing_back_after_a_restore() {
+        PowerCutStorage backup = server.disk().copy(7);
+        annIsOffline(Shops.of("a"));
+        lab.write(till, t -> Lab.delete(t, PHOTOS, "a/1"));
+        sync();
+        logIn("ann", Shops.of("b"));
+
+        server.die(false);
+        server.restore(backup, true);
+        lab.start(server, List.of());
+        put("b/1", "later");
+        lab.run(30_000);
+
+        assertAllSynced();
+        assertThat(Lab.knows(till, PHOTOS, "a/1")).isFalse();
     }
 
     @Test

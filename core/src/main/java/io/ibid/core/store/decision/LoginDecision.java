@@ -236,9 +236,6 @@ public final class LoginDecision {
         }
 
         private boolean mustGo(ChangeEntry entry, Record record, OwnChanges own) {
-            if (record.isTombstone()) {
-                return own.isUndelivered(record) || delivery.refusal(record) != null;
-            }
             if (entry.origin() == null && !delivery.knowsScopes() && !own.isUndelivered(record)) {
                 hasSkipped = true; // a server may have acknowledged the commit without getting the document
                 return false;
