@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -58,6 +59,27 @@ class DepartureTest extends SessionScene {
                 .with(SyncThreshold.RECONCILIATION_WANTED, 20)
                 .install()) {
             ordersCloseBeforeANewSubscription(count);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 16})
+    void one_that_the_sender_has_evicted_and_gets_back_closed_is_updated(int crowd) {
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.CROWD_SESSIONS, crowd).install()) {
+            SimulatedPeer relay = lab.peer(false);
+            SimulatedPeer kitchen = lab.peer(false);
+            device = lab.peer(false);
+            lab.start(relay, List.of(), "SELECT * FROM `orders` WHERE `orders`.`open` = 0");
+            lab.start(device, List.of(relay), OPEN);
+            lab.start(kitchen, List.of(relay), "SELECT * FROM `orders`");
+            lab.write(relay, t -> Lab.insert(t, "orders", "o0", "open", 1));
+            lab.run(2_000);
+            lab.write(relay, t -> Lab.evict(t, "orders", "o0"));
+            lab.run(10_000);
+            lab.write(kitchen, t -> Lab.set(t, "orders", "o0", "open", 0));
+            lab.run(2_000);
+            assertThat(Lab.field(device, "orders", "o0", "open")).isEqualTo("0");
         }
     }
 

@@ -381,6 +381,18 @@ class ResumeTest extends SessionScene {
     }
 
     @Test
+    void a_backfill_that_began_after_an_eviction_resumes_from_its_checkpoint() {
+        meetAndPart(CARS);
+        lab.unsubscribe(device, CARS);
+        lab.write(device, t -> List.of("theirs", "own").forEach(id -> Lab.evict(t, "cars", id)));
+        lab.subscribe(device, OPEN_CARS);
+        writeBacklog(server);
+        transferBacklogTo(device);
+        assertThat(lab.labels()).doesNotContain("RECON");
+        assertThat(Lab.knows(device, "cars", "theirs")).isTrue();
+    }
+
+    @Test
     void a_staged_document_that_leaves_the_query_between_two_sessions_is_not_left_behind() {
         meetAndPart(OPEN_CARS);
         writeBacklog(server);

@@ -31,7 +31,7 @@ import org.slf4j.Logger;
  * <ul>
  *   <li>changes a document that one of its subscriptions selects, before or after the change;
  *   <li>comes from its remote peer, which may need repairs;
- *   <li>evicts documents, or is too large to be matched in one turn of the loop.
+ *   <li>evicts documents or brings evicted ones back, or is too large to be matched in one turn of the loop.
  * </ul>
  *
  * So the sender of a dormant session has missed only commits in which it would have found nothing, and if it was caught up it skips them at once. Its
@@ -152,6 +152,9 @@ final class CommitDispatcher {
             if (index.covers(collection) && !dormant.isEmpty()) {
                 changed.merge(collection, 1, Integer::sum);
                 Record before = commit.before().record(touch.key());
+                if (before == null && commit.before().wasEvicted(touch.key())) {
+                    return false;
+                }
                 Record after = commit.after().record(touch.key());
                 tests += index.find(collection, before, after, (session, query) -> {
                     if (dormant.containsKey(session) && (selects(query, after) || selects(query, before))) {

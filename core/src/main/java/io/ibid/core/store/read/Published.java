@@ -126,6 +126,11 @@ public final class Published implements AutoCloseable {
         return image().changes(collections, afterCommit, afterDocument);
     }
 
+    /** Whether the store remembers an eviction of the document. */
+    public boolean wasEvicted(DocumentKey key) {
+        return image().eviction(image().collection(key.collection()), key.id()) != null;
+    }
+
     /**
      * The documents evicted after a commit, oldest first, those that have come back included. Reads the whole table of evictions.
      *

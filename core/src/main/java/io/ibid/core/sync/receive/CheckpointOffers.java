@@ -47,10 +47,14 @@ final class CheckpointOffers {
     /**
      * Selects the lanes to offer, and discards the others. Without a staged backfill, the token's progressive one is offered.
      *
+     * @param hasEvicted whether documents were evicted since the token. That voids its checkpoint; a staged one was voided when it happened
      * @param mayResume whether a backfill of these queries may resume at all
      */
     void select(
-            List<InterruptedLane> interrupted, @Nullable ResumeToken token, Predicate<SortedSet<QueryKey>> mayResume) {
+            List<InterruptedLane> interrupted,
+            @Nullable ResumeToken token,
+            boolean hasEvicted,
+            Predicate<SortedSet<QueryKey>> mayResume) {
         ListBudget budget = new ListBudget(config);
         for (InterruptedLane lane : interrupted) {
             boolean isValid = lane.isLive()
@@ -62,13 +66,13 @@ final class CheckpointOffers {
                 lane.discard();
             }
         }
-        ResumeToken.Partial partial = token == null ? null : token.partial();
+        ResumeToken.Partial partial = token == null || hasEvicted ? null : token.partial();
         Message.Checkpoint checkpoint = partial == null ? null : partial.checkpoint();
         if (partial != null
                 && checkpoint != null
                 && mayResume.test(partial.queries())
                 && isUnfinished(partial.queries(), token)
-                && unanswered().stream().allMatch(InterruptedLane::isLive)) {
+                && !hasBackfill()) {
             offer(new InterruptedLane(partial.queries(), List.of(), checkpoint, partial.tags(), List.of(), 0));
         }
     }
@@ -93,6 +97,10 @@ final class CheckpointOffers {
 
     private void offer(InterruptedLane lane) {
         offers.put(offers.size() + 1, new Offer(lane, lane.isLive() ? List.of() : queries.idsOf(lane.queries())));
+    }
+
+    boolean hasBackfill() {
+        return !unanswered().stream().allMatch(InterruptedLane::isLive);
     }
 
     List<Message.BackfillOffer> forResume() {

@@ -183,8 +183,8 @@ public final class Receiver {
         offers.select(
                 takeInterruptedLanes(),
                 token,
-                backfill ->
-                        evicted.isEmpty() && (backfill.containsAll(wanted) || !tokens.repeatsCompleteQuery(wanted)));
+                !evicted.isEmpty(),
+                backfill -> backfill.containsAll(wanted) || !tokens.repeatsCompleteQuery(wanted));
         setAside.start();
         sendResume(token, evicted);
         antiEntropy.schedule();
@@ -211,7 +211,10 @@ public final class Receiver {
                     context.sender(), 0, 0, List.of(), Message.NO_TAGS, List.of(), offers.forResume()));
         } else {
             List<DocumentKey> named = evictions.revealable(evicted);
-            int fitting = ListBudget.countFitting(context.host().config(), named);
+            // A sender applies the list in RESUME to the live lane alone, and FORGET to the backfills too.
+            int fitting = offers.hasBackfill()
+                    ? 0
+                    : ListBudget.countFitting(context.host().config(), named);
             session.send(new Message.Resume(
                     context.sender(),
                     token.commit(),

@@ -80,9 +80,11 @@ final class DepartureTracker {
         }
         Record before = commit.before().record(key);
         Record after = commit.after().record(key);
+        boolean isBack = before == null && commit.before().wasEvicted(key);
         for (SendLane lane : lanes.all()) {
             LaneSubscriptions subscriptions = lane.subscriptions();
-            if (subscriptions.isDeparture(collection, before, after) && !context.isAblated(Ablation.Switch.NODEPART)) {
+            if (subscriptions.isDeparture(collection, before, after, isBack)
+                    && !context.isAblated(Ablation.Switch.NODEPART)) {
                 lane.enqueueRepair(key);
                 // A progressive backfill is applied first, and drops the departure of a document that a repair on the
                 // live lane then brings.

@@ -13,7 +13,9 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.Piece;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
+import java.util.Comparator;
 import java.util.Deque;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,7 +70,7 @@ final class EntryBuffer {
 
     /** Whether the entry of this version may be part of a staged run, so that it must be appended as a {@link Delta}. */
     boolean mayBeStaged(DocumentKey key, VersionVector vv) {
-        return !held.isEmpty() || remote.runFrom(key, vv) != null;
+        return !held.isEmpty() || !remote.runsFrom(key, vv).isEmpty();
     }
 
     void append(DocumentKey key, PlainFields plain, byte[] signature) {
@@ -94,13 +96,18 @@ final class EntryBuffer {
 
     private void compareHeld(boolean mayWait) {
         while (!held.isEmpty()) {
-            OfferedRun offered =
-                    remote.runFrom(held.element().key, held.element().delta.vv());
-            boolean isShort = offered != null && held.size() < offered.run().entries();
+            List<OfferedRun> alike =
+                    remote.runsFrom(held.element().key, held.element().delta.vv());
+            boolean isShort =
+                    alike.stream().anyMatch(run -> held.size() < run.run().entries());
             if (isShort && mayWait && !SyncThreshold.COMPARED_RUN_BYTES.isExceededBy(heldBytes)) {
                 return;
             }
-            if (offered != null && !isShort && beginsWith(offered.run())) {
+            OfferedRun offered = alike.stream()
+                    .filter(run -> beginsWith(run.run()))
+                    .max(Comparator.comparingInt(run -> run.run().entries()))
+                    .orElse(null);
+            if (offered != null) {
                 remote.use(offered);
                 references.add(new Reference(end++, 0, false, offered.index()));
                 for (int i = 0; i < offered.run().entries(); i++) {
@@ -115,6 +122,9 @@ final class EntryBuffer {
     }
 
     private boolean beginsWith(Message.Run run) {
+        if (held.size() < run.entries()) {
+            return false;
+        }
         ContentHash.OfEntries hash = new ContentHash.OfEntries();
         held.stream()
                 .limit(run.entries())

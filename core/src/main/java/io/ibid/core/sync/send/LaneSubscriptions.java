@@ -274,10 +274,15 @@ final class LaneSubscriptions {
         return false;
     }
 
-    /** Whether the change takes the document out of any one subscription. The others may be cancelled before it is sent. */
-    boolean isDeparture(String collection, @Nullable Record before, @Nullable Record after) {
+    /**
+     * Whether the change takes the document out of any one subscription. The others may be cancelled before it is sent.
+     *
+     * @param isBack whether the document was evicted here, so that the remote peer may hold any earlier version
+     */
+    boolean isDeparture(String collection, @Nullable Record before, @Nullable Record after, boolean isBack) {
         for (RemoteSubscription subscription : naming(collection)) {
-            if (before != null && subscription.selects(before) && (after == null || !subscription.selects(after))) {
+            boolean wasSelected = isBack || (before != null && subscription.selects(before));
+            if (wasSelected && (after == null || !subscription.selects(after))) {
                 return true;
             }
         }

@@ -7,8 +7,10 @@ import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * {@link EntryBuffer} replaces equal entries by references. So a stale or lost offer costs bytes and never changes a result. Loop only.
  */
 final class RemoteStaging {
+    /** Overlapping queries bring one version several times, so runs may begin alike. The limit bounds the comparisons. */
+    private static final int ALIKE_RUNS_MAX = 8;
+
     private enum Phase implements CheckedPhase<Phase> {
         NONE,
         OFFERED,
@@ -38,8 +43,8 @@ final class RemoteStaging {
     record OfferedRun(int index, Message.Run run) {}
 
     private Phase phase = Phase.NONE;
-    /** By {@link Message.Run#first}. Of runs that begin alike, the first one is the newest. */
-    private Map<Integer, OfferedRun> runs = Collections.emptyMap();
+    /** The unused runs by {@link Message.Run#first}, newest first. */
+    private Map<Integer, List<OfferedRun>> runs = Collections.emptyMap();
     /** The positions in STAGED of the unused pieces. */
     private Map<ContentHash, Deque<Integer>> pieces = Collections.emptyMap();
 
@@ -50,9 +55,10 @@ final class RemoteStaging {
         phase = phase.transitionTo(Phase.OFFERED, this);
         runs = new TreeMap<>();
         for (int i = 0; i < staged.runs().size(); i++) {
-            runs.putIfAbsent(
-                    staged.runs().get(i).first(),
-                    new OfferedRun(i, staged.runs().get(i)));
+            List<OfferedRun> alike = runs.computeIfAbsent(staged.runs().get(i).first(), first -> new ArrayList<>(1));
+            if (alike.size() < ALIKE_RUNS_MAX) {
+                alike.add(new OfferedRun(i, staged.runs().get(i)));
+            }
         }
         pieces = new TreeMap<>();
         for (int i = 0; i < staged.pieces().size(); i++) {
@@ -66,14 +72,16 @@ final class RemoteStaging {
         return phase == Phase.OFFERED;
     }
 
-    /** The unused run that begins with this version, if there is one. */
-    @Nullable
-    OfferedRun runFrom(DocumentKey key, VersionVector vv) {
-        return phase == Phase.OFFERED && !runs.isEmpty() ? runs.get(ContentHash.ofVersion(key, vv)) : null;
+    /** The unused runs that begin with this version. */
+    List<OfferedRun> runsFrom(DocumentKey key, VersionVector vv) {
+        return phase == Phase.OFFERED && !runs.isEmpty()
+                ? runs.getOrDefault(ContentHash.ofVersion(key, vv), List.of())
+                : List.of();
     }
 
     void use(OfferedRun offered) {
-        runs.remove(offered.run().first());
+        runs.computeIfPresent(
+                offered.run().first(), (first, alike) -> alike.remove(offered) && alike.isEmpty() ? null : alike);
     }
 
     boolean hasPieces() {

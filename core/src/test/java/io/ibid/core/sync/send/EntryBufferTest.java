@@ -29,10 +29,13 @@ class EntryBufferTest {
     }
 
     private void offer(String... ids) {
+        remote.on(new Message.Staged(List.of(run(ids)), List.of()));
+    }
+
+    private static Message.Run run(String... ids) {
         ContentHash.OfEntries hash = new ContentHash.OfEntries();
         Stream.of(ids).forEach(id -> hash.add(key(id), DELTA, false));
-        Message.Run run = new Message.Run(ContentHash.ofVersion(key(ids[0]), DELTA.vv()), ids.length, hash.finish());
-        remote.on(new Message.Staged(List.of(run), List.of()));
+        return new Message.Run(ContentHash.ofVersion(key(ids[0]), DELTA.vv()), ids.length, hash.finish());
     }
 
     private void scan(String... ids) {
@@ -61,6 +64,16 @@ class EntryBufferTest {
         assertThat(buffer.isEmpty()).isFalse();
         assertThat(buffer.takeReference().isPiece()).isFalse();
         assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanPosition(1, key("c")));
+        assertThat(buffer.isEmpty()).isTrue();
+    }
+
+    @Test
+    void runs_that_begin_alike_are_each_reused() {
+        remote.on(new Message.Staged(List.of(run("a"), run("a", "b"), run("a", "c")), List.of()));
+        scan("a", "b", "a", "c", "a");
+        buffer.releaseHeld();
+        assertThat(Stream.generate(() -> buffer.takeReference().index()).limit(3))
+                .containsExactly(1, 2, 0);
         assertThat(buffer.isEmpty()).isTrue();
     }
 
