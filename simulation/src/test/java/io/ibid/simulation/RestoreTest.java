@@ -64,6 +64,34 @@ class RestoreTest {
         }
     }
 
+    /** The write has come back from a neighbour, so only its actor says whose it is, and a restored store has another. */
+    @Test
+    void an_eviction_after_a_restore_retains_the_former_stores_undelivered_write() {
+        SimulatedPeer server = lab.peer(true);
+        one = lab.peer(false);
+        other = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(other, List.of(), CARS);
+        lab.start(one, List.of(server, other), CARS);
+        lab.write(one, t -> Lab.insert(t, "cars", "first", "color", "red"));
+        lab.run(1_000);
+        server.die(false);
+        lab.write(one, t -> Lab.insert(t, "cars", "own", "color", "red"));
+        lab.run(1_000);
+        lab.write(one, t -> Lab.evict(t, "cars", "own"));
+        lab.run(5_000);
+        assertThat(Lab.knows(one, "cars", "own")).isTrue();
+        other.die(false);
+        PowerCutStorage backup = one.disk().copy(7);
+        one.die(false);
+        one.restore(backup, true);
+        lab.start(one, List.of(server));
+        lab.write(one, t -> Lab.evict(t, "cars", "own"));
+        lab.start(server, List.of());
+        lab.run(10_000);
+        assertThat(Lab.field(server, "cars", "own", "color")).isEqualTo("red");
+    }
+
     /** The other peer still has a half-open session with the former store, while the restored one is being backfilled. */
     @Test
     void what_the_former_store_acknowledged_does_not_count_for_the_restored_one() {

@@ -132,6 +132,9 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
             boolean isAnother = hasMoved || !found.belongsTo(identity.devicePublicKey());
             if (isAnother) {
                 putIdentity(batch, identity, randomness);
+                batch.put(
+                        Keys.meta(Keys.INHERITED),
+                        Metadata.number(Metadata.head(snapshot).commit()));
                 long left = Metadata.evictions(snapshot) - Stubs.clear(snapshot, batch);
                 batch.put(Keys.meta(Keys.EVICTIONS), Metadata.number(left));
             }

@@ -279,6 +279,7 @@ final class TableWriter {
     /** Takes a new store id, and so new actors for all documents. */
     void renew(StoreId storeId) {
         identity = identity.renewed(storeId);
+        batch.put(Keys.meta(Keys.INHERITED), Metadata.number(base.head().commit()));
         batch.put(Keys.meta(Keys.IDENTITY), identity.encode());
         evictions -= Stubs.clear(base.snapshot(), batch);
         // Until now partners have left out what they knew from the history that is lost.

@@ -39,7 +39,7 @@ final class MetadataCheck {
                         TABLE,
                         key,
                         "its device key is not 33 bytes long");
-            case Keys.LEASE, Keys.EVICTIONS, Keys.REAPED, Keys.INDEX_NUMBER -> {
+            case Keys.LEASE, Keys.INHERITED, Keys.EVICTIONS, Keys.REAPED, Keys.INDEX_NUMBER -> {
                 in.varint();
                 in.expectEnd();
             }

@@ -52,6 +52,7 @@ public final class Rebuild {
     private static final List<Byte> METADATA_NOT_COPIED = List.of(
             Keys.FORMAT,
             Keys.IDENTITY,
+            Keys.INHERITED,
             Keys.HEAD,
             Keys.EVICTIONS,
             Keys.COUNT,
@@ -131,7 +132,9 @@ public final class Rebuild {
     private long all(Metadata.Identity identity, boolean isComplete) {
         Metadata.putFormat(writes.batch());
         writes.batch().put(Keys.meta(Keys.IDENTITY), identity.encode());
-        chain(head(isComplete));
+        Metadata.Head head = head(isComplete);
+        writes.batch().put(Keys.meta(Keys.INHERITED), Metadata.number(head.commit()));
+        chain(head);
         dictionary(Keys.COLLECTION_NAMES, name -> name.length > 0);
         dictionary(Keys.ACTORS, actor -> actor.length == Actor.LENGTH);
         dictionary(Keys.STORES, store -> store.length == StoreId.LENGTH);

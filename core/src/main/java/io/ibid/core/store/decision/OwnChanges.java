@@ -34,6 +34,7 @@ public final class OwnChanges {
     private final DeliveryStatus delivery;
 
     private @Nullable Actor epochActor;
+    private @Nullable Long inheritedUpTo;
 
     /** Derived on first use. */
     private @Nullable Set<Actor> allActors;
@@ -130,18 +131,30 @@ public final class OwnChanges {
         return newest > 0 && !delivery.isSettled(record, newest);
     }
 
-    /** The commit of this store's newest event that still has an effect on the document; 0 for none. */
+    /**
+     * The commit of this store's newest event that still has an effect on the document; 0 for none. Any event that a restored store has
+     * inherited may be its own.
+     */
     private long newestOwnCommit(Record record) {
         Document document = record.document();
         Actor author = author(record.key());
-        long newest = document.reap().get(author) == 0 ? 0 : document.reapCommit();
+        long inherited = inheritedUpTo();
+        long newest =
+                document.reap().get(author) != 0 || document.reapCommit() <= inherited ? document.reapCommit() : 0;
         Arrivals arrivals = document.arrivals();
         for (int i = 0; i < arrivals.size(); i++) {
-            if (arrivals.dot(i).actor().equals(author)) {
+            if (arrivals.dot(i).actor().equals(author) || arrivals.commit(i) <= inherited) {
                 newest = Math.max(newest, arrivals.commit(i));
             }
         }
         return newest;
+    }
+
+    private long inheritedUpTo() {
+        if (inheritedUpTo == null) {
+            inheritedUpTo = Metadata.inheritedUpTo(image.snapshot());
+        }
+        return inheritedUpTo;
     }
 
     private Actor author(DocumentKey key) {

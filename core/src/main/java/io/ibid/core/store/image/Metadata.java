@@ -186,6 +186,11 @@ public final class Metadata {
         return number(snapshot.get(Keys.meta(Keys.EVICTIONS)), Keys.EVICTIONS);
     }
 
+    /** The last commit that the store made under an earlier store id, and so under actors that it no longer knows; 0 for none. */
+    public static long inheritedUpTo(Snapshot snapshot) {
+        return number(snapshot.get(Keys.meta(Keys.INHERITED)), Keys.INHERITED);
+    }
+
     /** The newest commit of a tombstone of the collection that was reaped, 0 when none was. */
     public static long reaped(Snapshot snapshot, int collection) {
         byte[] key = Keys.meta(Keys.REAPED, collection);

@@ -259,6 +259,7 @@ public final class Keys {
     public static final byte COLLECTION_NAMES = 'c';
     public static final byte ACTORS = 'a';
     public static final byte STORES = 's';
+    public static final byte INHERITED = 'o';
     public static final byte APPLYING = 'p';
     public static final byte LOG_POSITION = 'q';
     public static final byte REAPED = 'r';
