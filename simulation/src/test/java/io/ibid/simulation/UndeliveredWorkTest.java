@@ -125,6 +125,24 @@ class UndeliveredWorkTest {
         assertThat(Shops.notSynced(till)).containsExactly("a/1 permissionDenied");
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_write_after_a_change_of_user_on_a_full_disk_belongs_to_the_new_user(boolean logsOut) {
+        annIsOffline(Shops.of("a"));
+        put("a/2", "by ann");
+        till.disk().inject(PowerCutStorage.Fault.DISK_FULL);
+        if (logsOut) {
+            till.logOut();
+        }
+        logInOffline("ben", Shops.of("a"));
+        till.disk().repair();
+        put("a/3", "by ben");
+        lab.run(3_000);
+        assertThat(List.of(Shops.text(till, "a/2"), Shops.text(till, "a/3"))).containsExactly("nothing", "by ben");
+        sync();
+        assertThat(Shops.text(server, "a/3")).isEqualTo("by ben");
+    }
+
     private void assertAllSynced() {
         assertThat(undelivered()).isEmpty();
         assertThat(Shops.notSynced(till)).isEmpty();

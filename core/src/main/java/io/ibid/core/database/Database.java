@@ -273,6 +273,11 @@ public final class Database {
         setLogin(login, () -> {});
     }
 
+    /** Loop. Whether the storage has rejected a step of a login, so that the store may still show what the login hides. */
+    public boolean isRetryingLogin() {
+        return logins.isRetrying();
+    }
+
     /** Loop. Allows links to discovered peers only within this group, and announces it. */
     public void setSyncGroup(long group) {
         presence.setSyncGroup(group);

@@ -36,7 +36,7 @@ final class LoginChanges {
     private final boolean evictsForbidden;
 
     /** The first one is being applied. A renewal adds none. */
-    private final ArrayDeque<Rights> queue = new ArrayDeque<>();
+    private final ArrayDeque<Queued> queue = new ArrayDeque<>();
 
     /** Who waits for the queue to be empty. */
     private final List<Runnable> waiting = new ArrayList<>();
@@ -46,6 +46,12 @@ final class LoginChanges {
 
     /** @param userId null for a logout */
     private record Rights(@Nullable String userId, Permissions permissions) {}
+
+    /**
+     * @param lastCommitMax bounds the former user's commits once the storage has failed. When it recovers, the next user may write before the
+     *     retry
+     */
+    private record Queued(Rights rights, long lastCommitMax) {}
 
     LoginChanges(Database database, Env env, DatabaseConfig config) {
         this.database = database;
@@ -70,8 +76,18 @@ final class LoginChanges {
         }
     }
 
+    boolean isRetrying() {
+        return hasWarned;
+    }
+
+    private long lastCommit() {
+        try (Published now = database.published()) {
+            return Math.max(now.commitId(), database.writer().lastCommit());
+        }
+    }
+
     private void enqueue(Rights rights) {
-        queue.add(rights);
+        queue.add(new Queued(rights, isRetrying() ? lastCommit() : Long.MAX_VALUE));
         updateAdmission();
         if (queue.size() == 1) {
             startNext();
@@ -82,7 +98,7 @@ final class LoginChanges {
         try (Published now = database.published()) {
             LoginTable.User present = LoginTable.present(now.image());
             long users = queue.stream()
-                    .map(Rights::userId)
+                    .map(queued -> queued.rights.userId())
                     .filter(id -> id != null && (present == null || !id.equals(present.id())))
                     .distinct()
                     .count();
@@ -92,16 +108,19 @@ final class LoginChanges {
     }
 
     private void startNext() {
-        Rights rights = queue.peek();
-        if (rights == null) {
+        Queued next = queue.peek();
+        if (next == null) {
             releaseWaiting();
-        } else if (rights.userId() == null) {
-            submit(LoginDecision::logOut, decided -> finish());
+            return;
+        }
+        Rights rights = next.rights;
+        if (rights.userId() == null) {
+            submit(head -> LoginDecision.logOut(head, next.lastCommitMax), decided -> finish());
         } else {
             deliveries.expectRemotePeer();
             LoginDecision login = new LoginDecision(rights.userId(), rights.permissions(), deliveries);
             boolean hasSynced = !database.sync().peers().all().isEmpty();
-            submit(head -> login.switchUser(head, hasSynced), decided -> {
+            submit(head -> login.switchUser(head, hasSynced, next.lastCommitMax), decided -> {
                 database.sync().peers().dropGoneDocuments();
                 updateAdmission();
                 if (evictsForbidden) {
@@ -176,6 +195,11 @@ final class LoginChanges {
         releaseWaiting();
         if (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CLOSED) {
             return;
+        }
+        long failedAt = lastCommit();
+        for (int i = queue.size(); i > 0; i--) {
+            Queued queued = queue.remove();
+            queue.add(new Queued(queued.rights, Math.min(queued.lastCommitMax, failedAt)));
         }
         if (!hasWarned) {
             hasWarned = true;

@@ -72,6 +72,9 @@ public final class WritePath implements Writer {
     /** Whether a probe is scheduled. Loop only. */
     private boolean isProbing;
 
+    /** Loop only. */
+    private long lastCommit;
+
     WritePath(Env env, DatabaseConfig config, Store store, CommitPipeline.Publisher publisher) {
         this.store = store;
         this.offload = env.offload();
@@ -198,7 +201,10 @@ public final class WritePath implements Writer {
     /** Loop, in the order of the writes. Calls {@code done} once the outcome is durable and published. */
     private void settle(Outcome outcome, Consumer<Decided> done) {
         switch (outcome) {
-            case Outcome.Committed(Commit commit) -> pipeline.written(commit, done);
+            case Outcome.Committed(Commit commit) -> {
+                lastCommit = commit.id();
+                pipeline.written(commit, done);
+            }
             case Outcome.NoCommit(long headCommit, boolean wroteBatch) -> {
                 if (ablation.has(Ablation.Switch.SAMEACK)) {
                     done.accept(new Decided.NothingToDo(headCommit));
@@ -218,6 +224,11 @@ public final class WritePath implements Writer {
     public void makeReadOnly(Throwable cause) {
         readOnly.enter(
                 ReadOnlyMode.mayRecoverFrom(cause) ? new IllegalStateException(cause.getMessage(), cause) : cause);
+    }
+
+    /** Loop. The last commit whose write has ended, even if it is not durable yet; 0 before the first one since opening. */
+    long lastCommit() {
+        return lastCommit;
     }
 
     /** Any thread. Why the database rejects writes; null while it accepts them. */

@@ -333,7 +333,7 @@ public final class SimulatedPeer {
 
         /** Whether the database has finished hiding and evicting what the latest login may not see. */
         public boolean hasAppliedLogin() {
-            return grant != null && grant.equals(appliedGrant);
+            return grant != null && grant.equals(appliedGrant) && !database.isRetryingLogin();
         }
 
         /** Whether the database works for the user of the latest login, perhaps still with former rights. */

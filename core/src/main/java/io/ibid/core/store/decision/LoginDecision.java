@@ -49,13 +49,17 @@ public final class LoginDecision {
         this.delivery = delivery;
     }
 
-    /** What is written from now on belongs to the next user who logs in. */
-    public static Change logOut(Head head) {
+    /**
+     * What is written from now on belongs to the next user who logs in.
+     *
+     * @param lastCommitMax later commits belong to that user too
+     */
+    public static Change logOut(Head head, long lastCommitMax) {
+        long leftAt = Math.min(lastCommitMax, head.commitId());
         User user = LoginTable.present(head.image());
         return user == null || user.loggedOutAt() != LoginTable.LOGGED_IN
                 ? Change.NOTHING
-                : head.localState(
-                        List.of(new User(user.number(), user.id(), user.permissions(), head.commitId()).put()));
+                : head.localState(List.of(new User(user.number(), user.id(), user.permissions(), leftAt).put()));
     }
 
     private Transaction transaction(Head head) {
@@ -73,8 +77,9 @@ public final class LoginDecision {
      * Records the user and the read rules. If another user has logged in last, hides all undelivered work of that one in the same commit.
      *
      * @param hasSynced whether the store knows a remote peer. If not, all that it holds at its first login is that user's own
+     * @param lastCommitMax later commits belong to this login's user
      */
-    public Change switchUser(Head head, boolean hasSynced) {
+    public Change switchUser(Head head, boolean hasSynced, long lastCommitMax) {
         Image image = head.image();
         User former = LoginTable.present(image);
         List<SidePut> puts = new ArrayList<>();
@@ -90,7 +95,7 @@ public final class LoginDecision {
             return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
         }
         Transaction transaction = transaction(head);
-        long leftAt = Math.min(former.loggedOutAt(), head.commitId());
+        long leftAt = Math.min(former.loggedOutAt(), Math.min(lastCommitMax, head.commitId()));
         hideWork(head, transaction, leftAt);
         int number = chooseNumber(image, former, puts);
         puts.add(user(number).put());
