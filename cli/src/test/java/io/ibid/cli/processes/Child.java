@@ -3,6 +3,7 @@ package io.ibid.cli.processes;
 import io.ibid.cli.Launched;
 import io.ibid.peer.discovery.InterfaceFilter;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -94,6 +95,20 @@ public final class Child implements AutoCloseable {
                 Map.of(InterfaceFilter.VARIABLE, "all"),
                 command -> command.addAll(0, host.command(List.of())),
                 arguments);
+    }
+
+    /** Likewise, for an application among the tests' classes, with a small heap. It may discover peers on loopback only. */
+    static Child startApp(String name, Path folder, Class<?> main, String classPath, String... arguments)
+            throws IOException {
+        List<String> java = Launched.java("-ea", "-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+        String withTests = classPath + File.pathSeparator + System.getProperty("java.class.path");
+        java.addAll(List.of("-cp", withTests, main.getName()));
+        java.addAll(List.of(arguments));
+        Consumer<List<String>> replace = command -> {
+            command.clear();
+            command.addAll(java);
+        };
+        return start(name, folder, Map.of(InterfaceFilter.VARIABLE, "loopback"), replace, arguments);
     }
 
     private static Child start(

@@ -19,9 +19,15 @@ final class Endpoint {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
     private final URI base;
+    private final HttpClient client;
 
     Endpoint(String url) {
-        this.base = URI.create(url);
+        this(URI.create(url), CLIENT);
+    }
+
+    Endpoint(URI base, HttpClient client) {
+        this.base = base;
+        this.client = client;
     }
 
     /** An answer of any status. */
@@ -83,9 +89,9 @@ final class Endpoint {
                 .timeout(Duration.ofSeconds(60));
     }
 
-    private static Reply send(HttpRequest request) throws IOException {
+    private Reply send(HttpRequest request) throws IOException {
         try {
-            HttpResponse<String> response = CLIENT.send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
+            HttpResponse<String> response = client.send(request, BodyHandlers.ofString(StandardCharsets.UTF_8));
             return new Reply(response.statusCode(), response.body());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
