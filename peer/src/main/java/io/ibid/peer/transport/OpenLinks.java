@@ -33,10 +33,16 @@ final class OpenLinks {
     private final Executor loop;
     private final Executor soon;
     private final Rejections rejections;
+    private final Runnable publishCredential;
     private final Map<WireLink, Validity> links = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    OpenLinks(Executor loop, Executor soon, Rejections rejections) {
+    /**
+     * @param publishCredential tells the loop of the present login. A link can read a login before the thread that made it has done so, and
+     *     the loop would then send the former user's work under it
+     */
+    OpenLinks(Executor loop, Executor soon, Rejections rejections, Runnable publishCredential) {
+        this.publishCredential = publishCredential;
         this.loop = loop;
         this.soon = soon;
         this.rejections = rejections;
@@ -50,7 +56,7 @@ final class OpenLinks {
         if (obsolete != null && !isDialler && rejections.isNew(wire.transport(), obsolete)) {
             log.warn("rejected a connection from {}: {}", wire.remoteAddress(), obsolete);
         }
-        boolean isStarted = onLoop(() -> {
+        boolean isStarted = afterCredential(() -> {
             if (obsolete != null) {
                 link.close(obsolete);
             }
@@ -65,7 +71,7 @@ final class OpenLinks {
     private void renew(WireLink link, Validity validity) {
         byte[] credential = validity.renewal();
         if (credential != null) {
-            onLoop(() -> link.renew(credential));
+            afterCredential(() -> link.renew(credential));
         }
     }
 
@@ -95,8 +101,17 @@ final class OpenLinks {
 
     /** Returns false if the loop has stopped. */
     boolean onLoop(Runnable task) {
+        return unlessStopped(() -> loop.execute(task));
+    }
+
+    /** As {@link #onLoop}, for a task that shows a credential which has been read already. */
+    private boolean afterCredential(Runnable task) {
+        return unlessStopped(publishCredential) && onLoop(task);
+    }
+
+    private static boolean unlessStopped(Runnable submission) {
         try {
-            loop.execute(task);
+            submission.run();
             return true;
         } catch (RejectedExecutionException loopHasStopped) {
             log.debug("ignored a network event after the event loop had stopped");

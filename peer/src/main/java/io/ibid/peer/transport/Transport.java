@@ -83,7 +83,7 @@ public final class Transport implements Links, AutoCloseable {
         this.logins = new Logins(new LoginClient(web, databaseId, device, peerKey), this::onIdentityChanged);
         this.authenticator = new PeerAuthenticator(new Tls(device, peerKey, shared), logins);
         this.tunnelTls = new TunnelTls(device, peerKey, shared, authenticator::identity);
-        this.links = new OpenLinks(loop, soon, rejections);
+        this.links = new OpenLinks(loop, soon, rejections, () -> credentialListener.run());
         this.incoming = new IncomingConnections(authenticator, links, rejections);
     }
 
@@ -163,7 +163,7 @@ public final class Transport implements Links, AutoCloseable {
         return links.identityMetadata();
     }
 
-    /** The listener is called whenever {@link #credential} may have changed, before the links that showed the old one are renewed or closed. */
+    /** The listener is called whenever {@link #credential} may have changed, and before any link starts or is renewed. */
     public void whenCredentialChanges(Runnable listener) {
         credentialListener = listener;
     }

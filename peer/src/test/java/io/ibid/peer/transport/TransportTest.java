@@ -5,9 +5,11 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.IOException;
@@ -16,6 +18,8 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
@@ -29,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class TransportTest {
     private static final PeerAddress ANY_PORT = PeerAddress.parse("127.0.0.1:0");
@@ -122,6 +127,36 @@ class TransportTest {
         assertThat(pair.dialled().queuedBytes()).isZero();
         assertThat(pair.dialled().isDialler()).isTrue();
         assertThat(pair.accepted().isDialler()).isFalse();
+    }
+
+    @Test
+    void the_loop_learns_of_a_login_before_a_link_shows_it(@TempDir Path folder) throws Exception {
+        KeyPair keys = TestKeys.device();
+        String peerKey = PeerKey.of(TestKeys.point(keys)).toString();
+        Transport till = new Transport(loop, loop, "shop", keys, peerKey, null);
+        BlockingQueue<String> events = new LinkedBlockingQueue<>();
+        Thread loggingIn = Thread.currentThread();
+        till.whenCredentialChanges(() -> {
+            // The thread that logs in stands still before it tells the loop.
+            if (!Thread.currentThread().equals(loggingIn) && till.credential() != null) {
+                loop.execute(() -> events.add("login"));
+            }
+        });
+        try (MockIdentityService service = new MockIdentityService(folder)) {
+            service.accept(peerKey, MockIdentityService.grant(Permissions.ALL, System.currentTimeMillis()), 3_600);
+            till.logins().login(service.address, Logins.DEVELOPMENT, "token");
+            Transport.Listener listener = till.listen(ANY_PORT, link -> {
+                events.add("link");
+                return new Recorder();
+            });
+
+            transport.dial(listener.address().toString(), new Recorder());
+
+            assertThat(next(events)).isEqualTo("login");
+            assertThat(next(events)).isEqualTo("link");
+        } finally {
+            till.close();
+        }
     }
 
     @Test
