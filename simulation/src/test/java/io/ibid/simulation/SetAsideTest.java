@@ -98,7 +98,7 @@ class SetAsideTest extends DegradationScene {
         insert(device, "far");
         lab.run(2_000);
         assertThat(degradations(server)).containsExactly("incoming far timestampTooFarAhead");
-        lab.write(device, t -> Lab.giveUpRefused(t, "cars", "far"));
+        lab.write(device, t -> t.giveUp("cars", DocumentId.of(Value.of("far")), null));
         lab.run(2_000);
         assertNothingIsSetAside();
     }

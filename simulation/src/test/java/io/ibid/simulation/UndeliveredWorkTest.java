@@ -208,6 +208,29 @@ class UndeliveredWorkTest {
         assertThat(text(server, "a/1")).isEqualTo("original");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"clock", "permitted since"})
+    void an_eviction_by_id_retains_a_refused_change_that_can_still_arrive(String refusal) {
+        long aheadMs = refusal.equals("clock") ? 1_000L * 24 * 3_600_000 : 0;
+        annIsOffline(aheadMs > 0 ? Permissions.ALL : READ_ONLY);
+        till.jumpClock(aheadMs);
+        put("a/1", "changed");
+        sync();
+        assertThat(Shops.notSynced(till)).hasSize(1);
+        logInOffline("ann", Permissions.ALL);
+
+        lab.write(till, t -> {
+            assertThat(t.giveUpRefused(PHOTOS, id("a/1"))).isFalse();
+            Lab.evict(t, PHOTOS, "a/1");
+        });
+        till.jumpClock(-aheadMs);
+        sync();
+        lab.run(120_000);
+
+        assertThat(text(server, "a/1")).isEqualTo("changed");
+        assertAllSynced();
+    }
+
     @Test
     void a_statement_that_fails_gives_nothing_up() {
         annIsOffline(Permissions.ALL);

@@ -52,6 +52,15 @@ public interface DeliveryStatus {
         return null;
     }
 
+    /**
+     * Whether the document or copy is refused for a reason that no retry ends: its size, or permissions that still forbid it.
+     *
+     * @param isPermitted whether the present login may write it
+     */
+    default boolean isRefusedForGood(Record record, boolean isPermitted) {
+        return false;
+    }
+
     /** Whether a remote peer at which delivery ends has a stored document's changes up to a commit. */
     boolean isSettled(Record record, long commit);
 

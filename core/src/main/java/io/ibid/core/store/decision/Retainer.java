@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
@@ -132,6 +133,17 @@ final class Retainer {
         return newest != null
                 && retention.delivery().isExpected(pending.key.collection())
                 && retention.delivery().refusal(newest) != null;
+    }
+
+    /** Whether that change cannot arrive under the present login. Without a login, the remote peer's refusal stands. */
+    boolean isRefusedForGood(Pending pending) {
+        if (!isRefused(pending)) {
+            return false;
+        }
+        LoginTable.User user = LoginTable.present(image);
+        boolean isPermitted = user != null
+                && Permissions.parse(user.permissions()).mayWrite(pending.key.collection(), pending.key.id());
+        return retention.delivery().isRefusedForGood(Objects.requireNonNull(newest(pending)), isPermitted);
     }
 
     /** Whether a content's token belongs to the refused changes. One that was relayed, or delivered before them, does not. */

@@ -306,7 +306,7 @@ public final class Transaction implements Target {
         Pending pending = load(new DocumentKey(collection, id));
         return !pending.isChanged()
                 && pending.evicted() == null
-                && retainer.isRefused(pending)
+                && retainer.isRefusedForGood(pending)
                 && giveUp(pending.key, null, content -> retainer.isRefused(pending, content));
     }
 

@@ -276,6 +276,22 @@ public final class Deliveries implements DeliveryStatus {
 
     @Override
     public @Nullable String refusal(Record record) {
+        SetAsideReason reason = refusalReason(record);
+        return reason == null ? null : reason.label();
+    }
+
+    @Override
+    public boolean isRefusedForGood(Record record, boolean isPermitted) {
+        SetAsideReason reason = refusalReason(record);
+        return reason != null
+                && switch (reason) {
+                    case TOO_LARGE, BOUNDS -> true;
+                    case PERMISSION -> !isPermitted;
+                    case CLOCK, UNKNOWN -> false;
+                };
+    }
+
+    private @Nullable SetAsideReason refusalReason(Record record) {
         DocumentKey key = record.key();
         for (Map.Entry<PeerKey, SetAside> each : setAside.byPeer().entrySet()) {
             SetAsideList.Entry listed = each.getValue().outgoing().documents().get(key);
@@ -285,7 +301,7 @@ public final class Deliveries implements DeliveryStatus {
             }
             // A clock may have been corrected since, so a later change is not refused until the remote peer says so.
             if (listed.reason() != SetAsideReason.CLOCK || receipt == null || record.commit() <= receipt.commit) {
-                return listed.reason().label();
+                return listed.reason();
             }
         }
         return null;
