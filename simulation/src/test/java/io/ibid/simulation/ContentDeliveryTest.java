@@ -382,6 +382,50 @@ class ContentDeliveryTest {
         scene.awaitDelivery(till, photo);
     }
 
+    private static void dropToken(Scene scene, SimulatedPeer till, String how) {
+        switch (how) {
+            case "delete" -> scene.lab.write(till, t -> Lab.delete(t, PHOTOS, "p"));
+            case "overwrite" -> scene.photos.share(till, "p", bytes(100));
+            default -> throw new AssertionError(how);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"delete", "overwrite"})
+    void a_photo_arrives_although_a_change_that_is_refused_and_given_up_has_dropped_its_token(String how) {
+        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = scene.device(Permissions.ALL);
+        Content photo = startUpload(scene, till, "p");
+        scene.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        dropToken(scene, till, how);
+        till.die(true);
+        scene.start(till);
+        scene.lab.run(TWO_COLLECTIONS_MS);
+        scene.connect(till, scene.server);
+        scene.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
+
+        scene.lab.write(till, t -> Lab.giveUpRefused(t, PHOTOS, "p"));
+
+        scene.awaitDelivery(till, photo);
+        assertSound(till);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"delete, CURRENT", "overwrite, CURRENT", "delete, V0_2_0", "overwrite, V0_2_0"})
+    void a_content_goes_when_the_change_that_has_dropped_its_token_is_delivered(String how, Release release) {
+        Scene scene = new Scene(Lab.slow(100_000), release);
+        SimulatedPeer till = scene.device(Permissions.ALL);
+        Content photo = startUpload(scene, till, "p");
+        dropToken(scene, till, how);
+        long commit = Lab.head(till);
+        assertThat(undelivered(till)).extracting(Undelivered::content).contains(photo.id());
+
+        scene.connect(till, scene.server);
+        scene.runUntil(() -> undelivered(till).isEmpty() && scene.synced(till) >= commit, 10_000);
+
+        assertThat(stores(scene.server, photo)).isFalse();
+    }
+
     @Test
     void giving_up_a_refused_change_drops_the_photo_that_it_added() {
         Scene scene = new Scene();

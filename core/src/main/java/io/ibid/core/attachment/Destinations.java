@@ -24,6 +24,9 @@ public interface Destinations {
     /** Whether the change that added the token is delivered. */
     boolean isTokenDelivered(Published now, UndeliveredContents.Entry entry);
 
+    /** Whether a change that has dropped the token is delivered. */
+    boolean isDropDelivered(Published now, UndeliveredContents.Entry entry);
+
     /** Whether this peer's login, or else its last one, may read the document. */
     boolean mayRead(Published now, DocumentKey document);
 

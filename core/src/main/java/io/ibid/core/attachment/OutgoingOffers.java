@@ -245,6 +245,10 @@ final class OutgoingOffers {
         if (!destinations.isExpected(collection)) {
             return;
         }
+        if (destinations.isDropDelivered(now, entry)) {
+            release(entry);
+            return;
+        }
         boolean endsAtPeer = destinations.endsAtPeer(collection);
         // Without a server, contents travel only on demand, unless the document has left this device.
         boolean isDue =

@@ -6,6 +6,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.store.decision.OwnChanges;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.UndeliveredContents;
@@ -56,6 +57,14 @@ final class ContentDestinations implements Destinations {
         return !RetainedDocuments.references(now.retained().copies(key)).contains(entry.id())
                 && (record == null
                         || sync.deliveries().isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));
+    }
+
+    @Override
+    public boolean isDropDelivered(Published now, UndeliveredContents.Entry entry) {
+        Record record = now.record(entry.document());
+        return record != null
+                && entry.version().isDroppedBy(record, entry.id())
+                && !new OwnChanges(now, sync.deliveries()).isUndelivered(record);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.PeerProgress;
 import io.ibid.core.sync.peer.Recipient;
@@ -338,6 +339,11 @@ final class SessionRegistry implements SessionHost, SyncStatus.Connections {
                 ofPeer.remove(session);
                 return ofPeer.isEmpty() ? null : ofPeer;
             });
+            if (sessionsByPeer.isEmpty()) {
+                try (Published now = host.published()) {
+                    host.deliveries().parted(now.commitId());
+                }
+            }
         }
     }
 

@@ -42,6 +42,11 @@ public interface DeliveryStatus {
         return true;
     }
 
+    /** Whether a remote peer may have been sent this commit. In doubt it has. */
+    default boolean mayHaveLeft(long commit) {
+        return true;
+    }
+
     /** A commit up to which all changes of the collection are delivered. */
     default long settledUpTo(String collection) {
         return 0;

@@ -95,9 +95,30 @@ final class Retainer {
         return copy;
     }
 
-    /** Whether undelivered attachment contents outlive the eviction of their documents. */
-    boolean keepsContents(String collection) {
-        return retention.documentsMax() > 0 && retention.delivery().isExpected(collection);
+    /** Whether the eviction of the document has undelivered contents to discard, as it has where nothing is retained. */
+    boolean discardsContents(Pending pending) {
+        return retention.delivery().isExpected(pending.key.collection())
+                ? retention.documentsMax() == 0
+                : !References.of(pending.base).isEmpty();
+    }
+
+    /** Whether no remote peer can need the content once a change of this store has dropped its token. */
+    private boolean endsWithToken(UndeliveredContents.Entry content) {
+        DeliveryStatus delivery = retention.delivery();
+        return !delivery.isExpected(content.document().collection()) || !delivery.mayHaveLeft(content.commit());
+    }
+
+    /** Removes the undelivered contents whose tokens the transaction has dropped, if that needs no delivery. */
+    List<SidePut> droppedContents(Pending pending) {
+        Record after = pending.isChanged() ? pending.record(image) : earlierCopy(pending);
+        Set<AttachmentId> before = References.of(pending.base);
+        return new UndeliveredContents(image)
+                .of(pending.key).stream()
+                        .filter(entry -> before.contains(entry.id())
+                                && entry.version().isDroppedBy(after, entry.id())
+                                && endsWithToken(entry))
+                        .flatMap(entry -> entry.removals().stream())
+                        .toList();
     }
 
     private boolean isUndelivered(Pending pending) {

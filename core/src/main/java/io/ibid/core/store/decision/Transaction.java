@@ -50,6 +50,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +74,10 @@ public final class Transaction implements Target {
     private final Expected expected;
     private final Retainer retainer;
     private final List<SidePut> sidePuts = new ArrayList<>();
+
+    /** The written documents that had tokens before the transaction. */
+    private final SortedSet<DocumentKey> hadTokens = new TreeSet<>();
+
     private List<Warning> warnings = new ArrayList<>();
     private @Nullable Source source;
     private int sidePutsAtSavepoint;
@@ -280,7 +286,7 @@ public final class Transaction implements Target {
             return false;
         }
         Document copy = retainer.copyOf(pending, record);
-        if (!retainer.keepsContents(collection) && !References.of(pending.base).isEmpty()) {
+        if (retainer.discardsContents(pending)) {
             sidePuts.addAll(retainer.contentRemovals(pending.key, retainer.presentUser(), any -> true));
         }
         if (copy != null && retainer.isRefused(pending)) {
@@ -492,6 +498,9 @@ public final class Transaction implements Target {
     }
 
     private void wrote(Pending pending, Encoded encoded, VersionVector vv) {
+        if (!References.of(pending.base).isEmpty()) {
+            hadTokens.add(pending.key);
+        }
         pending.wrote(encoded, vv);
         pendings.written(encoded.body().length);
     }
@@ -515,6 +524,12 @@ public final class Transaction implements Target {
 
     private Iterable<Change.DocumentChange> sealDocuments() {
         keepRewrittenContents();
+        for (DocumentKey key : hadTokens) {
+            Pending pending = pendings.get(key);
+            if (pending != null) {
+                sidePuts.addAll(retainer.droppedContents(pending));
+            }
+        }
         List<Change.DocumentChange> releases = retainer.releases(key -> {
             Pending pending = pendings.get(key);
             return pending != null && (pending.isChanged() || pending.evicted() != null);

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The attachment contents that this store must still deliver, as of one snapshot. An entry is written with the commit that adds a token, and
- * counts as a reference even after the document is evicted. It goes when a receipt arrives, when a later version of the document drops the
- * token, or when the application gives the document up.
+ * counts as a reference even after the document is evicted. It goes when a receipt arrives, when a change that drops the token is delivered
+ * or needs no delivery, or when the application gives the document up.
  *
  * <p>Each entry is stored under three keys with the same value: by content, by document, and by collection and commit. The keys have the
  * collection's name, so that a transaction can remove an entry of a collection that has no number yet.
@@ -200,6 +200,7 @@ public final class UndeliveredContents {
 
     /**
      * Updates the entries of a document that gets a new version. A token that a local commit adds gets an entry if its content is here.
+     * A token that a local commit drops keeps its entry, because that change may never be delivered.
      *
      * @param localCommit 0 for a version from a remote peer
      * @param old the contents that the document has referred to until now
@@ -207,7 +208,7 @@ public final class UndeliveredContents {
      */
     public void write(Batch batch, long localCommit, Set<AttachmentId> old, Record after, boolean mayHaveTokens) {
         for (AttachmentId id : old) {
-            Entry entry = get(id, after.key());
+            Entry entry = localCommit == 0 ? get(id, after.key()) : null;
             if (entry != null && entry.version.isDroppedBy(after, id)) {
                 entry.keys().forEach(batch::remove);
             }

@@ -63,6 +63,9 @@ public final class Deliveries implements DeliveryStatus {
      */
     private volatile @Nullable SyncScopes savedScopes;
 
+    /** No later commit has left this store. Unlimited while there is a session. */
+    private volatile long exposedUpTo;
+
     private boolean isChangingUser;
 
     // These only ever become true.
@@ -89,6 +92,7 @@ public final class Deliveries implements DeliveryStatus {
         this.writer = writer;
         this.setAside = setAside;
         this.savedScopes = loadScopes(opened);
+        this.exposedUpTo = opened.commitId();
         List<Acknowledgement> saved = opened.acknowledgements();
         expectsRemotePeer = !saved.isEmpty()
                 || !opened.tokens().isEmpty()
@@ -149,7 +153,18 @@ public final class Deliveries implements DeliveryStatus {
         }
     }
 
+    /** The last session has ended, at this commit. */
+    public void parted(long commit) {
+        exposedUpTo = Math.min(exposedUpTo, commit);
+    }
+
+    @Override
+    public boolean mayHaveLeft(long commit) {
+        return commit <= exposedUpTo;
+    }
+
     public void met(RemotePeer remote) {
+        exposedUpTo = Long.MAX_VALUE;
         expectRemotePeer();
         if (remote.isServer()) {
             expectServer();
