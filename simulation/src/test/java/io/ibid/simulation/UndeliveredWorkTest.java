@@ -13,6 +13,7 @@ import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.check.Check;
+import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.SyncThreshold;
@@ -23,6 +24,7 @@ import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -458,6 +460,41 @@ class UndeliveredWorkTest {
         assertThat(text(server, "a/2")).isEqualTo("of ann");
         assertThat(isSynced(ofAnn)).isTrue();
         assertAllSynced();
+    }
+
+    @Test
+    void a_users_stuck_work_holds_back_no_commit_of_the_turns_before_and_between_hers() {
+        annIsOffline(READ_ONLY);
+        logInOffline("ben", Shops.of("b"));
+        long before = put("b/1", "of ben");
+        logInOffline("ann", READ_ONLY);
+        long first = put("a/1", "of ann");
+        logIn("ben", Shops.of("b"));
+        long between = put("b/2", "of ben");
+        logIn("ann", READ_ONLY);
+        long second = put("a/1", "of ann again");
+
+        logIn("ben", Shops.of("b"));
+
+        assertThat(List.of(isSynced(before), isSynced(first), isSynced(between), isSynced(second)))
+                .containsExactly(true, false, true, false);
+    }
+
+    @Test
+    void only_the_newest_absences_of_a_user_are_kept() {
+        annIsOffline(READ_ONLY);
+        long ofAnn = put("a/1", "of ann");
+        List<Long> ofBen = new ArrayList<>();
+        for (int turn = 0; turn <= Absences.COUNT_MAX; turn++) {
+            logInOffline("ben", Shops.of("b"));
+            ofBen.add(Lab.head(till));
+            logInOffline("ann", READ_ONLY);
+        }
+
+        logIn("ben", Shops.of("b"));
+
+        assertThat(List.of(isSynced(ofAnn), isSynced(ofBen.get(0)), isSynced(ofBen.get(1))))
+                .containsExactly(false, false, true);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DocumentBounds;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.Image;
@@ -101,6 +102,10 @@ public final class LoginDecision {
         puts.add(user(number).put());
         puts.add(LoginTable.presentNumber(number));
         puts.add(LoginTable.presentSince(leftAt));
+        puts.add(Absences.of(image, former.number()).leaving(head.commitId()).put(former.number()));
+        Absences absences =
+                new RetainedDocuments(image).hasCopies(number) ? Absences.of(image, number) : Absences.ALWAYS;
+        puts.add(absences.returning(leftAt).put(number));
         // Under equal rules too, the former user's documents that nobody may read must go.
         puts.add(rulesSince(head.commitId()));
         puts.forEach(transaction::put);

@@ -3,6 +3,7 @@ package io.ibid.core.sync.status;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
 import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.RetainedDocuments.Suspended;
@@ -93,6 +94,7 @@ final class UndeliveredDocuments implements UndeliveredSource {
     public boolean holdsBack(Published now, long commit) {
         RetainedDocuments retained = now.retained();
         return !retained.users().stream()
+                .filter(user -> !Absences.of(now.image(), user).contains(commit))
                 .allMatch(user -> retained.forEachSuspension(user, copy -> !holdsBack(copy, commit)));
     }
 

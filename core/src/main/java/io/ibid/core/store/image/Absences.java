@@ -1,0 +1,58 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The ranges of commits that other users have made before and between a user's turns. That user's copies have no change of these commits, and
+ * so hold none of them back.
+ *
+ * @param bounds ascending: for each range the commit before it and its last one, which is missing while the user is away
+ */
+public record Absences(List<Long> bounds) {
+    /** Older ranges are forgotten, so that their commits wait for the user's copies too. */
+    public static final int COUNT_MAX = 100;
+
+    /** Of a user who has not been here yet, or has left nothing. */
+    public static final Absences ALWAYS = new Absences(List.of(0L));
+
+    private static final String NAMESPACE = "absences";
+
+    public static Absences of(Image image, int user) {
+        List<Long> bounds = new ArrayList<>();
+        if (LocalStateTable.get(image.snapshot(), NAMESPACE, Integer.toString(user)) instanceof Value.Array stored) {
+            stored.elements().forEach(bound -> bounds.add(((Value.Int) bound).value()));
+        }
+        return new Absences(bounds);
+    }
+
+    public SidePut put(int user) {
+        List<Value> stored = bounds.stream().<Value>map(Value::of).toList();
+        return LocalStateTable.put(NAMESPACE, Integer.toString(user), new Value.Array(stored));
+    }
+
+    /** The user's copies get no change after this commit. */
+    public Absences leaving(long commit) {
+        return isAway() ? this : with(commit);
+    }
+
+    /** The commits after this one are the user's. */
+    public Absences returning(long commit) {
+        return isAway() ? with(commit) : this;
+    }
+
+    private boolean isAway() {
+        return bounds.size() % 2 == 1;
+    }
+
+    private Absences with(long bound) {
+        List<Long> next = new ArrayList<>(bounds);
+        next.add(bound);
+        return new Absences(next.size() / 2 > COUNT_MAX ? next.subList(2, next.size()) : next);
+    }
+
+    public boolean contains(long commit) {
+        return bounds.stream().filter(bound -> bound < commit).count() % 2 == 1;
+    }
+}
