@@ -65,7 +65,7 @@ class ScopeTest extends SessionScene {
     @Test
     void the_log_says_once_from_whom_a_scope_keeps_what_he_subscribes_to() {
         star();
-        scope(device, "cars", SyncScope.BIG_PEER_ONLY);
+        scope(device, "cars", SyncScope.LOCAL_PEER_ONLY);
         List<String> warnings = Warnings.of("io.ibid.core.sync.send", () -> {
             insertCars(device, 200);
             lab.run(2_000);
@@ -73,7 +73,7 @@ class ScopeTest extends SessionScene {
         assertThat(warnings)
                 .singleElement()
                 .asString()
-                .contains("cars", friend.peerKey().toString(), "BigPeerOnly");
+                .contains("cars", friend.peerKey().toString(), "LocalPeerOnly");
     }
 
     @Test
