@@ -153,6 +153,28 @@ class StoreThresholdTest {
         }
     }
 
+    @Test
+    void more_documents_than_one_request_names_enter_a_query_between_two_sessions() {
+        try (Tuning.Scope scope = install(StoreThreshold.UNIT_NEEDED_DOCUMENTS, 2)) {
+            Lab lab = new Lab();
+            SimulatedPeer server = lab.peer(true);
+            SimulatedPeer device = lab.peer(false);
+            String open = "SELECT * FROM `cars` WHERE `cars`.`y` = 2";
+            List<String> ids = List.of("a", "b", "c");
+            lab.start(server, List.of());
+            lab.write(server, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "x", 1, "y", 1)));
+            lab.start(device, List.of(server), open);
+            lab.run(2_000);
+            Lab.process(device).database().sync().stop();
+            lab.write(server, t -> ids.forEach(id -> Lab.set(t, "cars", id, "y", 2)));
+            Lab.process(device).database().sync().start();
+            lab.run(5_000);
+
+            assertThat(lab.labels()).filteredOn("NEED"::equals).hasSize(2);
+            assertThat(ids).allMatch(id -> Lab.field(device, "cars", id, "x").equals("1"));
+        }
+    }
+
     // ---- failures
 
     /** Runs something on a new store. */

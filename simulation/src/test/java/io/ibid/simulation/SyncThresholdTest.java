@@ -34,6 +34,9 @@ class SyncThresholdTest extends SessionScene {
     void both_sides_of_every_threshold_keep_every_promise() {
         storms();
         under(production, this::scenesOfOtherTests);
+        under(
+                production.with(SyncThreshold.RESUME_EVICTIONS, 10).with(SyncThreshold.QUEUED_EVICTIONS, 100),
+                this::tooManyEvictions);
         under(production, this::oversizedFrame);
         under(
                 production
@@ -129,6 +132,16 @@ class SyncThresholdTest extends SessionScene {
         Lab.process(device).database().sync().connect(server.address());
         lab.run(5_000);
         assertThat(Lab.knows(device, "cars", "id-100899")).isTrue();
+    }
+
+    private void tooManyEvictions() {
+        connect();
+        insertCars(server, 300);
+        lab.run(2_000);
+        lab.write(device, t -> IntStream.range(0, 300).forEach(i -> Lab.evict(t, "cars", "id-" + (100_000 + i))));
+        lab.run(10_000);
+        assertThat(lab.labels()).contains("ERROR");
+        assertThat(Lab.knows(device, "cars", "id-100299")).isTrue();
     }
 
     private void oversizedFrame() {

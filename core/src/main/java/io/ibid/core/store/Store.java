@@ -261,6 +261,7 @@ public final class Store implements AutoCloseable {
             return applied;
         } catch (RuntimeException | Error e) {
             names.discardUnwritten();
+            head.onWriteRejected();
             parts.discard(e);
             releaseWrite();
             throw e;

@@ -251,6 +251,11 @@ public final class Head {
         return clock.acceptableFromMs(vv);
     }
 
+    /** A decided change was not written. When it comes again, it must not count as a causal gap. */
+    public void onWriteRejected() {
+        latest.clear();
+    }
+
     LatestChanges latest() {
         return latest;
     }

@@ -38,6 +38,10 @@ final class LatestChanges {
         }
     }
 
+    void clear() {
+        byAuthor.clear();
+    }
+
     void add(LatestChanges others) {
         others.byAuthor.forEach(this::add);
     }
