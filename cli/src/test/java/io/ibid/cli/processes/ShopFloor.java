@@ -116,7 +116,7 @@ final class ShopFloor {
                 .toList();
     }
 
-    /** The device shows only orders of these shops, and in them only what somebody has written. */
+    /** The device shows only orders of these shops, and in them only what a device has written. */
     void checkVisibility(ShopDevice device, List<String> shops) throws IOException {
         Map<OrderId, JsonNode> shown = orders(device);
         assertThat(shown.keySet())

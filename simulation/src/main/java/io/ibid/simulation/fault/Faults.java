@@ -100,7 +100,7 @@ public final class Faults {
         });
     }
 
-    /** Somebody restarts a process whose disk has failed. */
+    /** An operator restarts a process whose disk has failed. */
     private void dieSoon(SimulatedPeer peer) {
         SimulatedPeer.Process process = peer.process();
         cluster.time().after(random.nextLong(2_000_000), () -> {
