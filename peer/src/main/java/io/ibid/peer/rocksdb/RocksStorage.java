@@ -43,7 +43,7 @@ public final class RocksStorage implements Storage {
     /** Whether something has failed since the last successful write. */
     private volatile boolean hasFailed;
 
-    /** An unexpected error, after which the journal and RocksDB may disagree. Never reset. */
+    /** Damage that a writer has met, or an unexpected error, after which the journal and RocksDB may disagree. Never reset. */
     private volatile @Nullable Throwable defect;
 
     /**
@@ -167,6 +167,11 @@ public final class RocksStorage implements Storage {
         try {
             checkWritable();
             run(work);
+        } catch (IbidException cause) {
+            if (cause.code() == ErrorCode.STORE_CORRUPT) {
+                defect = cause;
+            }
+            throw cause;
         } finally {
             gate.leave();
         }

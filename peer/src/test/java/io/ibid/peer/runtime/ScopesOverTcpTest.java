@@ -94,10 +94,10 @@ class ScopesOverTcpTest {
         write("more");
         await(this::isConfirmed);
         await(() -> has(server, "for_servers", "more") && has(neighbour, "for_peers", "more"));
-        String keptAway = "for_servers";
-        assertThat(log.lines().stream().filter(line -> line.startsWith("WARN") && line.contains(keptAway)))
-                .as("once for each of the two small peers, however many documents")
-                .hasSize(2);
+        assertThat(log.lines().stream().filter(line -> line.startsWith("WARN") && line.contains("sync scope")))
+                .as("once for each of the two small peers, and only for the collection that no server could give them")
+                .hasSize(2)
+                .allMatch(line -> line.contains("for_nobody"));
         assertThat(rows(device, "SELECT withheld.scope AS n FROM system:sync_peers WHERE role = 'server'"))
                 .containsExactly("{\"n\":4}");
         assertThat(rows(device, "SELECT value FROM system:system_info WHERE key = 'causal_gaps[for_nobody]'"))
