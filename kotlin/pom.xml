@@ -74,7 +74,7 @@
                 <goals><goal>jar</goal></goals>
                 <configuration>
                   <classifier>javadoc</classifier>
-                  <classesDirectory>${project.basedir}/../docs</classesDirectory>
+                  <classesDirectory>${project.basedir}/../docs/guide</classesDirectory>
                   <includes><include>kotlin.md</include></includes>
                 </configuration>
               </execution>

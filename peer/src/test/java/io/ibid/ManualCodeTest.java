@@ -124,7 +124,7 @@ class ManualCodeTest {
 
     @Test
     void the_first_example_of_the_sdk_page_gets_its_order_to_the_server_that_the_page_starts() throws Exception {
-        Path page = DOCS.resolve("sdk.md");
+        Path page = DOCS.resolve("guide/sdk.md");
         Matcher command = Pattern.compile("ibid serve .*--database (\\w+)").matcher(Files.readString(page));
         assertThat(command.find()).isTrue();
         try (OpenDatabase server =

@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** The table of {@code docs/configuration.md} is generated from the options of {@code serve} and {@code peer}. */
+/** The table of {@code docs/reference/configuration.md} is generated from the options of {@code serve} and {@code peer}. */
 class ConfigurationReferenceTest {
-    private static final Path PAGE = Path.of("../docs/configuration.md");
+    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
     private static final String HEADER = "| Key | Value | Command | Meaning |\n|---|---|---|---|\n";
 
     @Test
@@ -25,9 +25,10 @@ class ConfigurationReferenceTest {
             Files.writeString(PAGE, expected);
         }
         assertThat(Files.readString(PAGE))
-                .withFailMessage("The options have changed. Regenerate the table of docs/configuration.md with:%n"
-                        + "mvn -Dfast -pl cli -am test -Dtest=ConfigurationReferenceTest"
-                        + " -Dsurefire.failIfNoSpecifiedTests=false -Dibid.regenerate=true")
+                .withFailMessage(
+                        "The options have changed. Regenerate the table of docs/reference/configuration.md with:%n"
+                                + "mvn -Dfast -pl cli -am test -Dtest=ConfigurationReferenceTest"
+                                + " -Dsurefire.failIfNoSpecifiedTests=false -Dibid.regenerate=true")
                 .isEqualTo(expected);
     }
 

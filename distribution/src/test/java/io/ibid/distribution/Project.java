@@ -19,9 +19,9 @@ final class Project {
 
     private Project() {}
 
-    /** The first code block of docs/install.md that contains the text. */
+    /** The first code block of docs/guide/install.md that contains the text. */
     static String documented(String text) throws IOException {
-        return codeBlock(ROOT.resolve("docs/install.md"), text);
+        return codeBlock(ROOT.resolve("docs/guide/install.md"), text);
     }
 
     private static String codeBlock(Path page, String text) throws IOException {

@@ -41,7 +41,7 @@ class InertSettingsAcceptanceTest {
     }
 
     private static List<String> documented() throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "sdk.md"));
+        String page = Files.readString(Path.of("..", "docs", "guide", "sdk.md"));
         String table = page.substring(page.indexOf("Settings that are accepted"), page.indexOf("## Beyond"));
         return table.lines()
                 .filter(line -> line.startsWith("| `"))

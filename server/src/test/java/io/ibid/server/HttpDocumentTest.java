@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the examples of docs/http.md as they stand there, in their order, and compares what they give. */
+/** Runs the examples of docs/reference/http.md as they stand there, in their order, and compares what they give. */
 final class HttpDocumentTest {
     private static final Pattern EXAMPLE = Pattern.compile("```sh\n(.*?)```\n```json\n(.*?)\n```", Pattern.DOTALL);
 
@@ -40,7 +40,7 @@ final class HttpDocumentTest {
     }
 
     private static List<Example> examples() throws IOException {
-        Matcher found = EXAMPLE.matcher(Files.readString(Path.of("..", "docs", "http.md")));
+        Matcher found = EXAMPLE.matcher(Files.readString(Path.of("..", "docs", "reference", "http.md")));
         List<Example> examples = new ArrayList<>();
         while (found.find()) {
             examples.add(new Example(found.group(1), found.group(2)));

@@ -83,7 +83,7 @@ class ConsoleDemoTest {
         awaitNotes(browser, "Pizza", "Sushi", "Sushi", "Pizza");
         browser.press("Save at carla");
         awaitNotes(browser, "Tacos", "Sushi", "Sushi", "Tacos");
-        browser.screenshot("demo"); // the manual's docs/images/console.png
+        browser.screenshot("demo"); // the manual's docs/operations/images/console.png
         browser.assertAccessible();
         browser.fill("Lunch, says carla", HOSTILE_TEXT);
         browser.press("Save at carla");

@@ -16,7 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * Encodes the attachment channel's frames (docs/side-channels.md). Reading is total: it throws nothing but {@link MalformedException}, and
+ * Encodes the attachment channel's frames (docs/internals/side-channels.md). Reading is total: it throws nothing but {@link MalformedException}, and
  * takes no more memory than the frame has bytes. Stateless.
  */
 final class BlobCodec {

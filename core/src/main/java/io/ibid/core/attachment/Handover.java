@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /**
  * Connects the parts that deliver contents: {@link Custody} records what this store answers for, {@link OutgoingOffers} offers it, and the
- * {@link IncomingOffers} of the next peer fetch it or forward the offer. See docs/attachments.md. Loop only.
+ * {@link IncomingOffers} of the next peer fetch it or forward the offer. See docs/guide/attachments.md. Loop only.
  */
 final class Handover {
     /** The occasion of the audit of a folder that an earlier release has written. */

@@ -1,6 +1,6 @@
 /**
  * The document kernel: what a replicated document is, how it is edited, exchanged, joined and read, and the clock that orders its
- * events. Pure functions of state, no I/O (docs/crdt.md).
+ * events. Pure functions of state, no I/O (docs/internals/crdt.md).
  *
  * <p>Start with {@link io.ibid.core.crdt.Document}. A local event is an {@link io.ibid.core.crdt.Edit}, what travels is a
  * {@link io.ibid.core.crdt.Delta}, what readers see is a {@link io.ibid.core.crdt.Reading}. Invariants: replicas with equal version

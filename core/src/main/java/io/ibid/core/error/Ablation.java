@@ -5,7 +5,7 @@ import java.util.Set;
 
 /**
  * Switches that each remove one rule of the design on purpose. Production runs with {@link #NONE}; only the simulation and tests
- * may name another set. The suite must fail while any switch is on: that is the test of the tests (docs/verification.md).
+ * may name another set. The suite must fail while any switch is on: that is the test of the tests (docs/internals/verification.md).
  */
 public record Ablation(Set<Switch> switches) {
 

@@ -9,7 +9,7 @@ import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The messages of the channel of circuits, one to a frame, and their encoding (docs/side-channels.md). */
+/** The messages of the channel of circuits, one to a frame, and their encoding (docs/internals/side-channels.md). */
 sealed interface CircuitMessage {
     int OPEN = 1;
     int DATA = 2;

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** All parameters. What each is for stands in docs/settings.md. */
+/** All parameters. What each is for stands in docs/reference/settings.md. */
 public final class Catalogue {
     private static final TreeMap<String, Parameter<?>> BY_NAME = new TreeMap<>();
 

@@ -7,7 +7,7 @@
  * io.ibid.core.store.Commit} with the snapshots before and after; nobody but the holder of the write lock sees it until {@link
  * io.ibid.core.store.Store#publish} is called, once it is durable.
  *
- * <p>One key space holds everything (docs/storage.md): documents, the change index in which each document stands once, tombstone expiry,
+ * <p>One key space holds everything (docs/internals/storage.md): documents, the change index in which each document stands once, tombstone expiry,
  * eviction stubs, resume tokens, acknowledgements, the commit chain and the metadata. One batch is one truth: a token can never be newer
  * than its data.
  *

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * The one total order over values (docs/dql.md, "Sort order"): false, true, numbers, binary, text, arrays, structs, null, missing.
+ * The one total order over values (docs/reference/dql.md, "Sort order"): false, true, numbers, binary, text, arrays, structs, null, missing.
  *
  * <p>Numbers compare by their exact numeric value, whether they are integers or floats: {@code 1 = 1.0} and
  * {@code 2^53 + 1 > 2^53.0}; {@code -0.0 = 0.0}; NaN is below every other number and equal to itself. Text compares by code point,

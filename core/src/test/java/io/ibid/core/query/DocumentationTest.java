@@ -11,14 +11,14 @@ import java.util.Locale;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Runs the examples of the functions in docs/dql-functions.md. */
+/** Runs the examples of the functions in docs/reference/dql-functions.md. */
 class DocumentationTest {
 
     @Test
     void every_function_has_an_example_that_gives_what_it_says() throws IOException {
         Dql dql = new Dql();
         TreeSet<String> shown = new TreeSet<>();
-        for (String line : Files.readAllLines(Path.of("../docs/dql-functions.md"))) {
+        for (String line : Files.readAllLines(Path.of("../docs/reference/dql-functions.md"))) {
             String[] cells = line.split("(?<!\\\\)\\|", -1);
             if (cells.length == 6 && cells[3].startsWith(" `") && cells[4].startsWith(" `")) {
                 String expression = code(cells[3]);

@@ -20,9 +20,9 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Holds docs/settings.md and the parameters together. */
+/** Holds docs/reference/settings.md and the parameters together. */
 class SettingsDocumentTest {
-    private static final Path DOCUMENT = Path.of("../docs/settings.md");
+    private static final Path DOCUMENT = Path.of("../docs/reference/settings.md");
 
     @Test
     void the_table_lists_every_parameter_as_it_is() throws IOException {

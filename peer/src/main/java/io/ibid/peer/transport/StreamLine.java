@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Carries one connection after another over an open byte stream. A serial line stays open when a peer restarts, and has no dialling end,
- * so connections are made in packets; see docs/wire.md. Thread-safe.
+ * so connections are made in packets; see docs/internals/wire.md. Thread-safe.
  *
  * <p>An end that wants a connection draws a nonce, and repeats it in SYN packets until a SYN of the other end echoes it. So packets that
  * an earlier process has left on the line make no connection, and a SYN with a new nonce shows that the other end has started over. TLS

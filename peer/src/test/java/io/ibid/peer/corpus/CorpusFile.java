@@ -36,7 +36,7 @@ record CorpusFile(String name, List<Chapter> chapters) {
         try {
             for (String line : Files.readAllLines(Path.of("../docs/" + name))) {
                 boolean isFence = line.startsWith("```");
-                boolean isChapter = lines.isEmpty() || (line.startsWith("## ") && name.equals("traps.md"));
+                boolean isChapter = lines.isEmpty() || (line.startsWith("## ") && name.endsWith("traps.md"));
                 inExample = isFence ? line.equals("```dql") : inExample;
                 lines.add(isChapter ? "== " + line : !inExample || isFence ? "" : line.equals("→") ? "∅" : line);
             }

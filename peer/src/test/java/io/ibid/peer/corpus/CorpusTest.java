@@ -45,8 +45,8 @@ class CorpusTest {
                 "changes.txt",
                 "joins.txt",
                 "server.txt",
-                "dql.md",
-                "traps.md",
+                "reference/dql.md",
+                "guide/traps.md",
             })
     void the_statements_answer_what_the_corpus_says(String name) {
         CorpusFile file = CorpusFile.read(name);

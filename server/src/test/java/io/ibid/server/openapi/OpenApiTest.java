@@ -69,12 +69,12 @@ final class OpenApiTest {
 
     @Test
     void the_manual_lists_every_route_with_its_role() throws Exception {
-        List<String> manual = Files.readAllLines(Path.of("..", "docs", "http.md"));
+        List<String> manual = Files.readAllLines(Path.of("..", "docs", "reference", "http.md"));
         for (Operation operation : client.document.operations()) {
             if (!operation.node().at("/tags/0").asText().equals("aliases")) {
                 String role = "| `" + operation.role().text() + "` |";
                 assertThat(manual.stream().anyMatch(row -> row.contains("`" + operation + "`") && row.contains(role)))
-                        .as("docs/http.md has a row for %s with %s", operation, role)
+                        .as("docs/reference/http.md has a row for %s with %s", operation, role)
                         .isTrue();
             }
         }

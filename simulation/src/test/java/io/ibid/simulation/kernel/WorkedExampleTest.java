@@ -18,7 +18,7 @@ import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 import org.junit.jupiter.api.Test;
 
-/** The examples of docs/crdt.md. */
+/** The examples of docs/internals/crdt.md. */
 class WorkedExampleTest {
 
     private static final Actor A = new Actor(0, 0xA);

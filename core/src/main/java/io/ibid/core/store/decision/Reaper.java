@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * One walk over what the store may forget: tombstones whose time is over, evictions that every partner was told of, old parts of the
  * commit chain. It goes in steps, each a change of its own, so that writers come between; call {@link #step} until {@link #isDone}.
  *
- * <p>Why a tombstone may go at all, and what keeps it: docs/storage.md, "Purging". Holder of the write lock.
+ * <p>Why a tombstone may go at all, and what keeps it: docs/internals/storage.md, "Purging". Holder of the write lock.
  */
 public final class Reaper {
 

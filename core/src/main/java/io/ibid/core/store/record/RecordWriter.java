@@ -18,7 +18,7 @@ import io.ibid.core.value.Shape;
 import io.ibid.core.value.Value;
 
 /**
- * Encodes documents as records (docs/storage.md): flags, commit, value, tail.
+ * Encodes documents as records (docs/internals/storage.md): flags, commit, value, tail.
  *
  * <p>The cells that readers are shown <em>are</em> the value, so the tail names for each leaf of it only the event that wrote it, in
  * the order of the leaves, and nothing at all when one event wrote everything. What the value cannot express (siblings, removals,

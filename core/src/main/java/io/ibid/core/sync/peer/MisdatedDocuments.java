@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 
 /**
  * Repairs documents that remote peers have refused for their timestamps. Once the local clock agrees that such a document lies in the
- * future, and no remote peer can have its changes, the document is redated, which sends it again. See docs/crdt.md, "Time". Loop only.
+ * future, and no remote peer can have its changes, the document is redated, which sends it again. See docs/internals/crdt.md, "Time". Loop only.
  */
 public final class MisdatedDocuments {
     private static final Logger log = Logs.of(MisdatedDocuments.class);

@@ -22,7 +22,7 @@ import org.slf4j.Logger;
 
 /**
  * What does not sync between this store and one remote peer. It is stored in one row with the remote peer's acknowledgement, so the two
- * always agree. Immutable. See docs/sync.md, "Documents that are set aside".
+ * always agree. Immutable. See docs/internals/sync.md, "Documents that are set aside".
  *
  * @param outgoing documents of ours that the remote peer has refused or that cannot be sent
  * @param incoming documents of the remote peer that we have refused or that it cannot send

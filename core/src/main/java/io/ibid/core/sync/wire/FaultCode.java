@@ -85,7 +85,7 @@ public enum FaultCode {
         };
     }
 
-    /** The name in docs/sync.md. */
+    /** The name in docs/internals/sync.md. */
     public String label() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -22,7 +22,7 @@ public sealed interface Message {
     /** No collection has a filter. */
     SortedMap<String, Long> NO_TAGS = Collections.emptySortedMap();
 
-    /** The name in docs/wire.md, for errors and traces. */
+    /** The name in docs/internals/wire.md, for errors and traces. */
     default String label() {
         return MessageType.of(this).name();
     }

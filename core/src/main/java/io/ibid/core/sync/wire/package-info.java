@@ -1,5 +1,5 @@
 /**
- * The messages of a session and their encoding, which docs/wire.md specifies.
+ * The messages of a session and their encoding, which docs/internals/wire.md specifies.
  *
  * <p>Each session has a {@link io.ibid.core.sync.wire.FrameWriter} and a {@link io.ibid.core.sync.wire.FrameReader}. Both keep
  * dictionaries, which stay in step with the remote peer's because a link delivers every frame once and in order. The reader accepts any
@@ -16,7 +16,7 @@
  *   <li>Add a capability bit to {@code Message.Hello}, announce it in {@code Handshake}, and send the message only if {@code RemotePeer} has
  *       the bit.
  *   <li>Add a sample to the tests' {@code SampleMessages} and its bytes to {@code frames-1.txt}. Describe the message and the capability
- *       in docs/wire.md, and its rules in docs/sync.md.
+ *       in docs/internals/wire.md, and its rules in docs/internals/sync.md.
  * </ol>
  *
  * <p>REFUSED and {@code SetAsideCodec} are an example.

@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Reads the session that docs/wire.md shows in bytes. */
+/** Reads the session that docs/internals/wire.md shows in bytes. */
 class WireDocumentTest {
 
     /** The frames of the example: hexadecimal digits up to two spaces, then what they are; an empty line ends a frame. */
@@ -19,7 +19,7 @@ class WireDocumentTest {
         List<byte[]> frames = new ArrayList<>();
         StringBuilder digits = new StringBuilder();
         boolean isWithin = false;
-        for (String line : Files.readAllLines(Path.of("../docs/wire.md"))) {
+        for (String line : Files.readAllLines(Path.of("../docs/internals/wire.md"))) {
             if (line.equals("```bytes")) {
                 isWithin = true;
             } else if (isWithin && (line.isEmpty() || line.equals("```"))) {
