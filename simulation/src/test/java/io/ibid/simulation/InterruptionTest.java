@@ -7,6 +7,7 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.List;
@@ -199,6 +200,50 @@ class InterruptionTest extends SessionScene {
         lab.subscribe(device, BIKES);
         lab.start(lab.peer(false), List.of(device));
         lab.run(1_000);
+
+        boatsComeAfterBikes();
+    }
+
+    @Test
+    void nor_on_the_link_to_a_sender_that_has_completed_other_subscriptions() {
+        lab = Lab.slow(100_000);
+        strangers();
+        dial();
+        theirCarArrives();
+        putManyBikes();
+        put(server, "boats", "later");
+        Lab.process(device).database().sync().disconnect(server.address());
+        lab.subscribe(device, BIKES);
+        lab.start(lab.peer(false), List.of(device));
+        lab.run(1_000);
+
+        boatsComeAfterBikes();
+    }
+
+    @Test
+    void nor_after_the_sender_that_completed_it_was_replaced() {
+        lab = Lab.slow(100_000);
+        strangers();
+        putManyBikes();
+        put(server, "boats", "later");
+        lab.subscribe(device, BIKES);
+        SimulatedPeer neighbour = lab.peer(false);
+        lab.start(neighbour, List.of(device));
+        lab.run(1_000);
+        PowerCutStorage empty = neighbour.disk().copy(7);
+        put(neighbour, "bikes", "lost");
+        lab.run(1_000);
+        neighbour.die(false);
+        neighbour.restore(empty, false);
+        lab.start(neighbour, List.of(device));
+        await(neighbour, Message.Reset.class::isInstance);
+        lab.run(1_000);
+        neighbour.die(false);
+
+        boatsComeAfterBikes();
+    }
+
+    private void boatsComeAfterBikes() {
         dial();
         await(server, Message.Chunk.class::isInstance);
         lab.commits.clear();

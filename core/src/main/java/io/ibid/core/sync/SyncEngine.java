@@ -274,6 +274,7 @@ public final class SyncEngine {
             host.deliveries().expectRemotePeer();
         }
         warnOfUnreadableSubscriptions();
+        receivers.retainOnceComplete(host.subscriptions()::contains);
         sessions.all().forEach(Session::onSubscriptionsChanged);
         interestListener.run();
         status.scheduleRefresh();

@@ -69,6 +69,10 @@ public final class Subscriptions {
         }
     }
 
+    public boolean contains(QueryKey query) {
+        return queries.containsKey(query);
+    }
+
     /** The distinct queries in a fixed order, without those on system collections, which select nothing. */
     public List<SubscriptionQuery> queries() {
         List<SubscriptionQuery> result = new ArrayList<>();

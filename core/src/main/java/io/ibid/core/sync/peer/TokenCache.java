@@ -8,6 +8,7 @@ import java.util.NavigableMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,8 @@ public final class TokenCache {
 
     /** In how many of the tokens each query is complete. */
     private final NavigableMap<QueryKey, Integer> completions = new TreeMap<>();
+    /** The queries that were complete in a token that is gone. The application still relies on their order. */
+    private final SortedSet<QueryKey> onceComplete = new TreeSet<>();
 
     /** Returns null if there is no token, or only on disk. */
     public @Nullable ResumeToken of(StoreId store) {
@@ -38,11 +41,24 @@ public final class TokenCache {
     }
 
     private void count(@Nullable ResumeToken token, int change) {
-        if (token != null) {
-            token.complete()
-                    .forEach(query ->
-                            completions.merge(query, change, (sum, added) -> sum + added == 0 ? null : sum + added));
+        if (token == null) {
+            return;
         }
+        for (QueryKey query : token.complete()) {
+            if (completions.merge(query, change, (sum, added) -> sum + added == 0 ? null : sum + added) == null) {
+                onceComplete.add(query);
+            }
+        }
+    }
+
+    /** Whether some sender has completed the query, even if its token is no longer valid. */
+    public boolean wasComplete(QueryKey query) {
+        return completions.containsKey(query) || onceComplete.contains(query);
+    }
+
+    /** Forgets that cancelled queries were once complete. */
+    public void retainOnceComplete(Predicate<QueryKey> isSubscribed) {
+        onceComplete.removeIf(isSubscribed.negate());
     }
 
     /** The queries that some sender has completed. */
@@ -56,6 +72,7 @@ public final class TokenCache {
 
     public void clear() {
         byStore.clear();
+        onceComplete.addAll(completions.keySet());
         completions.clear();
     }
 }

@@ -184,7 +184,7 @@ public final class Receiver {
                 takeInterruptedLanes(),
                 token,
                 !evicted.isEmpty(),
-                backfill -> backfill.containsAll(wanted) || !tokens.repeatsCompleteQuery(wanted));
+                backfill -> backfill.containsAll(tokens.incomplete(wanted)) || !tokens.repeatsCompleteQuery(wanted));
         setAside.start();
         sendResume(token, evicted);
         antiEntropy.schedule();

@@ -20,6 +20,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** The state that all {@link Receiver}s of one database share, or that outlives their sessions. Loop only. */
 public final class ReceiverRegistry {
@@ -149,6 +150,15 @@ public final class ReceiverRegistry {
     /** The queries that some sender has completed. */
     SortedSet<QueryKey> completeQueries() {
         return tokens.complete();
+    }
+
+    boolean wasComplete(QueryKey query) {
+        return tokens.wasComplete(query);
+    }
+
+    /** See {@link TokenCache#retainOnceComplete}. */
+    public void retainOnceComplete(Predicate<QueryKey> isSubscribed) {
+        tokens.retainOnceComplete(isSubscribed);
     }
 
     /** The complete queries without those that a progressive backfill has taken out of causal order. */

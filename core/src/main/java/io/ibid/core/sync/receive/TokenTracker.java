@@ -105,11 +105,14 @@ final class TokenTracker {
         return current != null && current.complete().contains(query);
     }
 
-    /** Whether this sender starts from nothing, although one of these queries was complete before: by another sender, or by an invalidated token. */
+    /** Those of the queries that this sender has yet to complete. */
+    List<QueryKey> incomplete(SortedSet<QueryKey> queries) {
+        return queries.stream().filter(query -> !isComplete(query)).toList();
+    }
+
+    /** Whether this sender has yet to complete a query that was complete before: by another sender, or by an invalidated token. */
     boolean repeatsCompleteQuery(SortedSet<QueryKey> queries) {
-        return !hasPosition()
-                && !(Collections.disjoint(context.registry().completeQueries(), queries)
-                        && Collections.disjoint(savedQueries, queries));
+        return incomplete(queries).stream().anyMatch(context.registry()::wasComplete);
     }
 
     /** The queries of the progressive backfill that the token records. */
