@@ -2,6 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
@@ -229,23 +230,46 @@ class InterruptionTest extends SessionScene {
         lab.subscribe(device, BIKES);
         SimulatedPeer neighbour = lab.peer(false);
         lab.start(neighbour, List.of(device));
-        lab.run(1_000);
-        PowerCutStorage empty = neighbour.disk().copy(7);
+        put(neighbour, "bikes", "kept");
+        PowerCutStorage backup = neighbour.disk().copy(7);
         put(neighbour, "bikes", "lost");
         lab.run(1_000);
         neighbour.die(false);
-        neighbour.restore(empty, false);
+        neighbour.restore(backup, false);
         lab.start(neighbour, List.of(device));
-        await(neighbour, Message.Reset.class::isInstance);
-        lab.run(1_000);
+        await(device, Message.Recon.class::isInstance);
         neighbour.die(false);
 
         boatsComeAfterBikes();
     }
 
+    @Test
+    void nor_when_the_sender_is_about_to_reset_the_complete_one() {
+        lab = Lab.slow(100_000);
+        strangers();
+        lab.subscribe(device, BIKES);
+        dial();
+        theirCarArrives();
+        Lab.process(device).database().sync().disconnect(server.address());
+        lab.run(1_000);
+        putManyBikes();
+        put(server, "boats", "later");
+        server.guard(Permissions.parse("""
+                {"read": {"queriesByCollection": {"bikes": ["_id != 'secret'"], "boats": ["true"]}}}
+                """));
+
+        dial();
+        await(device, Message.Resume.class::isInstance);
+        boatsComeLast();
+    }
+
     private void boatsComeAfterBikes() {
         dial();
         await(server, Message.Chunk.class::isInstance);
+        boatsComeLast();
+    }
+
+    private void boatsComeLast() {
         lab.commits.clear();
 
         lab.subscribe(device, BOATS);

@@ -80,7 +80,7 @@ public final class Receiver {
     private Phase phase = Phase.NEW;
     private boolean startedWithoutToken;
 
-    /** Whether new subscriptions wait for the next unit; see {@link #onSubscriptionsChanged}. */
+    /** Whether new subscriptions wait for RESUME_OK or the next unit; see {@link #onSubscriptionsChanged}. */
     private boolean defersNewQueries;
     /** Whether the sender may still reuse staged changes after the ACK of its last CUT. */
     private boolean cutLeavesBackfillOpen;
@@ -274,6 +274,9 @@ public final class Receiver {
             lane.resume(accepted);
         }
         reconciliation.enqueue(ok);
+        if (defersNewQueries) {
+            onSubscriptionsChanged();
+        }
     }
 
     public void on(Message.Chunk chunk) {
@@ -350,8 +353,10 @@ public final class Receiver {
         List<SubscriptionQuery> alreadySent = queries.alreadySent(wanted);
         // Defer new queries: their backfill could finish first, and show changes before those that they
         // depend on in a query that was complete before.
-        defersNewQueries = (phase != Phase.STREAMING || lanes.hasBackfill())
-                && tokens.repeatsCompleteQuery(queries.keys(alreadySent));
+        SortedSet<QueryKey> sent = queries.keys(alreadySent);
+        defersNewQueries = phase == Phase.STREAMING
+                ? tokens.repeatsCompleteQuery(sent)
+                : sent.stream().anyMatch(context.registry()::wasComplete); // RESET may still come
         List<Message.Subs> revisions = queries.update(defersNewQueries ? alreadySent : wanted, tokens.current());
         if (!revisions.isEmpty()) {
             revisions.forEach(context.session()::send);

@@ -177,7 +177,9 @@ public final class Sender {
             if (reopened != null) {
                 openLane(reopened, snapshot);
             }
-            resumeBackfills(resume.backfills(), snapshot);
+            if (!repeatsCompleteQuery(resume)) {
+                resumeBackfills(resume.backfills(), snapshot);
+            }
             if (!subscriptions.withoutLane().isEmpty()) {
                 openLaneForNewSubscriptions(snapshot);
             }
@@ -233,6 +235,12 @@ public final class Sender {
             context.tags().resume(resume.tags());
         }
         return reset == null;
+    }
+
+    /** Whether RESET has hit a complete subscription. All backfills then share one lane, so that none finishes before that subscription. */
+    private boolean repeatsCompleteQuery(Message.Resume resume) {
+        return subscriptions.withoutLane().stream()
+                .anyMatch(subscription -> resume.queries().contains(subscription.id()));
     }
 
     /** Opens the live lane at the checkpoint that the remote peer offers for it. Returns false if there is no valid one. */
