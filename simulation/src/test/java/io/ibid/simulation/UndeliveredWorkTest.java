@@ -16,6 +16,7 @@ import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
@@ -30,6 +31,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -103,6 +105,21 @@ class UndeliveredWorkTest {
 
     private static DocumentId id(String id) {
         return DocumentId.of(Value.of(id));
+    }
+
+    @Test
+    void a_returning_user_sees_hidden_work_that_takes_several_steps_to_restore() {
+        try (Tuning.Scope scope = Tuning.production().with(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS, 2).install()) {
+            annIsOffline(Permissions.ALL);
+            List<String> ids = IntStream.range(0, 5).boxed().flatMap(i -> Stream.of("b/" + i, "c/" + i)).toList();
+            ids.forEach(id -> put(id, "ann's"));
+            logInOffline("ben", Shops.of("a"));
+
+            logInOffline("ann", Shops.of("c"));
+            assertThat(ids).filteredOn(id -> text(till, id).equals("ann's")).containsExactly("c/0", "c/1", "c/2", "c/3", "c/4");
+            logInOffline("ann", Permissions.ALL);
+            assertThat(ids).allMatch(id -> text(till, id).equals("ann's"));
+        }
     }
 
     @Test

@@ -126,7 +126,7 @@ final class LoginChanges {
                 if (evictsForbidden) {
                     sweep(rights, login, login.sweep());
                 } else {
-                    restore(login);
+                    restore(login.restore());
                 }
             });
         }
@@ -145,7 +145,7 @@ final class LoginChanges {
             if (sweep.hasSkipped()) {
                 repeatOnceScopesAreKnown(rights);
             }
-            restore(login);
+            restore(login.restore());
         });
     }
 
@@ -164,10 +164,10 @@ final class LoginChanges {
         });
     }
 
-    private void restore(LoginDecision login) {
-        submit(login::restoreNext, decided -> {
+    private void restore(LoginDecision.Restore restore) {
+        submit(restore::step, decided -> {
             if (decided instanceof Decided.Committed) {
-                restore(login);
+                restore(restore);
             } else {
                 finish();
             }

@@ -260,19 +260,23 @@ public final class LoginDecision {
 
     // ---- 3. the user's own hidden documents
 
-    /**
-     * Shows some of the documents again that a login has hidden from this user. Their copies stay until they are delivered.
-     *
-     * @return {@link Change#NOTHING} if none is left
-     */
-    public Change restoreNext(Head head) {
+    /** Shows the documents again that a login has hidden from this user, some at each step. Their copies stay until they are delivered. */
+    public final class Restore {
+
+        private @Nullable DocumentKey position;
+
+        private Restore() {}
+
+    /** Returns {@link Change#NOTHING} if no document is left. */
+    public Change step(Head head) {
         Image image = head.image();
         RetainedDocuments retained = new RetainedDocuments(image);
         int user = retained.presentUser();
         List<Change.DocumentChange> writes = new ArrayList<>();
         List<SidePut> puts = new ArrayList<>();
-        retained.forEachSuspension(user, suspended -> {
+        retained.forEachSuspension(user, position, suspended -> {
             DocumentKey key = suspended.key();
+            position = key;
             Suspension was = suspended.suspension();
             Record copy = was.wasVisible() && maySee(key) ? retained.get(key) : null;
             if (copy != null) {
@@ -289,6 +293,12 @@ public final class LoginDecision {
                 ? Change.NOTHING
                 : new Change.Local(
                         head.tick(), writes, puts, head.effects(image.identity().epoch()));
+    }
+
+    }
+
+    public Restore restore() {
+        return new Restore();
     }
 
     private boolean maySee(DocumentKey key) {

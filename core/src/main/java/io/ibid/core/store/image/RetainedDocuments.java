@@ -198,7 +198,14 @@ public final class RetainedDocuments {
 
     /** Visits a user's suspended copies until the visitor returns false. Returns whether it has accepted all. */
     public boolean forEachSuspension(int user, Predicate<Suspended> visitor) {
-        return forEach(RetainedKeys.suspensions(user), cursor -> {
+        return forEachSuspension(user, null, visitor);
+    }
+
+    /** Likewise, beginning at a document, or at the first one if that is null. */
+    public boolean forEachSuspension(int user, @Nullable DocumentKey from, Predicate<Suspended> visitor) {
+        byte[] prefix = RetainedKeys.suspensions(user);
+        byte[] start = from == null ? prefix : RetainedKeys.suspension(user, image.collection(from.collection()), from.id());
+        return forEach(prefix, start, cursor -> {
             byte[] key = cursor.key();
             Suspension suspension = Corruption.read(key, () -> Suspension.read(cursor.value()));
             return visitor.test(new Suspended(document(key), suspension));
@@ -206,7 +213,11 @@ public final class RetainedDocuments {
     }
 
     private boolean forEach(byte[] prefix, Predicate<Cursor> visitor) {
-        try (Cursor cursor = image.snapshot().scan(prefix, Keys.after(prefix), false)) {
+        return forEach(prefix, prefix, visitor);
+    }
+
+    private boolean forEach(byte[] prefix, byte[] start, Predicate<Cursor> visitor) {
+        try (Cursor cursor = image.snapshot().scan(start, Keys.after(prefix), false)) {
             while (cursor.next()) {
                 if (!visitor.test(cursor)) {
                     return false;
