@@ -2,10 +2,12 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
+import io.ibid.simulation.network.Route;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
@@ -96,6 +98,20 @@ class LinkTest extends SessionScene {
         lab.run(60_000);
         assertThat(lab.labels()).doesNotContain("HELLO", "ERROR");
         assertThat(lab.labels().stream().filter("CHUNK"::equals)).hasSize(1);
+    }
+
+    /** While the slow link's HELLO is arriving, the dialer sends a PING on it. That does not mean that it has admitted the link. */
+    @Test
+    void of_two_simultaneous_dials_the_first_stays_although_the_other_is_probed_before_its_hello() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        Route slow = lab.network.add(new Route("slow", server.address(), LinkProfile.LAN, 20, 1));
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), CARS);
+        Lab.process(device).database().sync().connect(slow.address());
+        lab.run(60_000);
+        assertThat(lab.labels()).filteredOn("HELLO"::equals).hasSize(4);
+        assertThat(status()).isEqualTo(Value.of("Connected"));
     }
 
     @Test

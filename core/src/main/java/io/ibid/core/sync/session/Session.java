@@ -51,7 +51,7 @@ public final class Session implements Link.Handler, SessionContext {
         /** Our HELLO is sent. The remote peer's has not arrived, or is being checked. */
         HANDSHAKE,
         /**
-         * The remote peer is admitted, and this link is to replace a worse or a half-open one. That one stays until the remote peer's next message shows
+         * The remote peer is admitted, and this link is to replace a worse or a half-open one. That one stays until a message of the remote peer shows
          * that it has admitted this link too.
          */
         PROBATION,
@@ -264,7 +264,7 @@ public final class Session implements Link.Handler, SessionContext {
      */
     private void dispatch(Message message) {
         log.trace("Received from {}: {}", link.remoteAddress(), message);
-        if (!(message instanceof Message.Fault)) {
+        if (showsAdmission(message)) {
             endProbation();
         }
         switch (message) {
@@ -323,10 +323,15 @@ public final class Session implements Link.Handler, SessionContext {
         handshake.compareClocks(hello, peer);
         if (owner.hasWorseLink(this, peer)) {
             phase = phase.transitionTo(Phase.PROBATION, this);
-            send(new Message.Ping(false, nowMs())); // the remote peer may be waiting for a message too
+            send(new Message.Ping(false, nowMs())); // the remote peer may be on probation too, and then sends only the reply
         } else {
             open(peer);
         }
+    }
+
+    /** The remote peer may send a probe while our HELLO is still arriving, and then reject the link. */
+    private static boolean showsAdmission(Message message) {
+        return message instanceof Message.Ping ping ? ping.isReply() : !(message instanceof Message.Fault);
     }
 
     /** The worse links end first, so that this session resumes their transfers. */
