@@ -1,83 +1,37 @@
 package io.ibid.cli.mesh;
 
 import static io.ibid.cli.mesh.Scene.CARS;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.mesh.Scene.Member;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.diagnosis.Cause;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.ServerAddress;
-import io.ibid.server.auth.WebhookProvider;
-import io.ibid.server.auth.WebhookSigner;
 import io.ibid.server.tls.TlsChoice;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Devices of a server with an identity provider, whose logins fail, end or allow too little. */
 @Tag("slow")
-class LoginDiagnosisTest {
-    private static final String PROVIDER = "shops";
-
-    private final Scene scene = new Scene();
-    private HttpServer webhook;
-    private Member server;
-    private String url;
+class LoginDiagnosisTest extends LoginScene {
     private volatile int lifetimeSeconds = 3_600;
 
-    @TempDir
-    private Path folder;
-
-    @BeforeEach
-    void start() throws IOException {
-        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        webhook.createContext("/", this::authenticate);
-        webhook.start();
-        WebhookProvider provider = new WebhookProvider(
-                PROVIDER,
-                "http://127.0.0.1:" + webhook.getAddress().getPort(),
-                new WebhookSigner(List.of()),
-                Duration.ofSeconds(20));
-        server = scene.server(folder);
-        url = server.serve(options -> options.providers(List.of(provider)));
-        server.start();
-    }
-
     /** The token {@code right} may read and write cars, and nothing else. */
-    private void authenticate(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            boolean isRight = new String(exchange.getRequestBody().readAllBytes(), UTF_8).contains("\"right\"");
-            String rules = "{'everything':false,'queriesByCollection':{'cars':['true']}}";
-            String response = "{'authenticated':" + isRight + ",'userID':'ann','expirationSeconds':" + lifetimeSeconds
-                    + ",'permissions':{'read':" + rules + ",'write':" + rules + "}}";
-            exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write(response.replace('\'', '"').getBytes(UTF_8));
-        }
+    @Override
+    String authenticate(String token) {
+        return """
+                {"authenticated": %s, "userID": "ann", "expirationSeconds": %s, "permissions": {
+                  "read": {"everything": false, "queriesByCollection": {"cars": ["true"]}},
+                  "write": {"everything": false, "queriesByCollection": {"cars": ["true"]}}}}
+                """.formatted(token.equals("right"), lifetimeSeconds);
     }
 
-    @AfterEach
-    void close() throws Exception {
-        scene.close();
-        webhook.stop(0);
-    }
-
-    /** Logs in once, as an application does, so that nothing renews the login. */
     private Member logIn(Member device) throws IOException {
-        device.database.sync().logins().login(ServerAddress.parse(url), PROVIDER, "right");
-        return device;
+        return logIn(device, "right");
     }
 
     private Member withToken(Member device, String serverUrl, String token) {

@@ -1,87 +1,32 @@
 package io.ibid.cli.mesh;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.sun.net.httpserver.HttpExchange;
-import com.sun.net.httpserver.HttpServer;
 import io.ibid.cli.mesh.Scene.Member;
 import io.ibid.core.mesh.Candidate;
 import io.ibid.core.threshold.ChooserThreshold;
 import io.ibid.core.threshold.Tuning;
-import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.diagnosis.Cause;
-import io.ibid.peer.transport.ServerAddress;
-import io.ibid.server.auth.WebhookProvider;
-import io.ibid.server.auth.WebhookSigner;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Tills of two shops with real logins and TLS links. Only those that name the server's URL have an uplink. */
 @Tag("slow")
-class ShopPathsTest {
-    private static final String PROVIDER = "shops";
+class ShopPathsTest extends LoginScene {
     private static final String ORDERS = "SELECT * FROM orders";
 
-    private final Scene scene = new Scene();
-    private HttpServer webhook;
-    private Member server;
-    private String url;
-
-    @TempDir
-    private Path folder;
-
-    @BeforeEach
-    void start() throws IOException {
-        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        webhook.createContext("/", ShopPathsTest::authenticate);
-        webhook.start();
-        WebhookProvider provider = new WebhookProvider(
-                PROVIDER,
-                "http://127.0.0.1:" + webhook.getAddress().getPort(),
-                new WebhookSigner(List.of()),
-                Duration.ofSeconds(20));
-        server = scene.server(folder);
-        url = server.serve(options -> options.providers(List.of(provider)));
-        server.start();
-    }
-
     /** The token lists the user's shops. Everybody may read the menu. */
-    private static void authenticate(HttpExchange exchange) throws IOException {
-        try (exchange) {
-            Value.Struct request =
-                    (Value.Struct) Json.parse(exchange.getRequestBody().readAllBytes());
-            String shops = ((Value.Text) request.get("token")).value();
-            String response = """
-                    {"authenticated": true, "userID": "ann", "expirationSeconds": 3600, "permissions": {
-                      "read": {"queriesByCollection": {"orders": ["_id.shop IN [%1$s]"], "menu": ["true"]}},
-                      "write": {"queriesByCollection": {"orders": ["_id.shop IN [%1$s]"]}}}}
-                    """.formatted(shops);
-            exchange.sendResponseHeaders(200, 0);
-            exchange.getResponseBody().write(response.getBytes(UTF_8));
-        }
-    }
-
-    @AfterEach
-    void close() throws Exception {
-        scene.close();
-        webhook.stop(0);
-    }
-
-    private Member logIn(Member device, String shops) throws IOException {
-        device.database.sync().logins().login(ServerAddress.parse(url), PROVIDER, shops);
-        return device;
+    @Override
+    String authenticate(String shops) {
+        return """
+                {"authenticated": true, "userID": "ann", "expirationSeconds": 3600, "permissions": {
+                  "read": {"queriesByCollection": {"orders": ["_id.shop IN [%1$s]"], "menu": ["true"]}},
+                  "write": {"queriesByCollection": {"orders": ["_id.shop IN [%1$s]"]}}}}
+                """.formatted(shops);
     }
 
     private Member till(String name, String shops) throws IOException {
