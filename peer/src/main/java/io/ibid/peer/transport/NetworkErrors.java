@@ -34,6 +34,8 @@ final class NetworkErrors {
     /** Whether a close arrives as the end of the stream or as a reset is a matter of timing, so both get this text. */
     static final String CLOSED_BY_REMOTE = "closed by the remote peer";
 
+    static final String CLOSED_DURING_TLS = "the connection was closed during the TLS handshake";
+
     private NetworkErrors() {}
 
     static String describe(Throwable failure) {
@@ -78,7 +80,10 @@ final class NetworkErrors {
         }
         String cause = Objects.requireNonNullElse(message, failure.getClass().getSimpleName());
         if (find(failure, SSLException.class) != null) {
-            return new ConnectionFailure(Kind.OTHER, "TLS failed: " + cause);
+            // The JDK has several texts for a close during the handshake, which all begin like this.
+            return lowerCase.startsWith("remote host ")
+                    ? new ConnectionFailure(Kind.ABANDONED, CLOSED_DURING_TLS)
+                    : new ConnectionFailure(Kind.OTHER, "TLS failed: " + cause);
         }
         return new ConnectionFailure(
                 find(failure, SocketException.class) == null ? Kind.OTHER : Kind.NO_RESPONSE, cause);

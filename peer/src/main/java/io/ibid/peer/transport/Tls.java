@@ -180,7 +180,7 @@ final class Tls {
                             "the TLS handshake did not finish within " + TLS_HANDSHAKE_MS.value() + " ms");
                 }
                 throw isCutOff(failed)
-                        ? new ConnectionException(Kind.ABANDONED, "the connection was closed during the TLS handshake")
+                        ? new ConnectionException(Kind.ABANDONED, NetworkErrors.CLOSED_DURING_TLS)
                         : new ConnectionException(kindOfRejection(), describeRemoteRejection());
             } finally {
                 isLate.complete(false);

@@ -238,6 +238,22 @@ class ConnectionFailureTest {
     }
 
     @Test
+    @Tag("slow")
+    void a_close_during_the_tls_handshake_with_a_server_is_not_blamed_on_tls() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress())) {
+            OpenDatabase device = dial("https://127.0.0.1:" + server.getLocalPort(), null);
+            while (warnings("cannot connect").isEmpty()) {
+                try (Socket accepted = server.accept()) {
+                    accepted.shutdownOutput();
+                    accepted.getInputStream().readAllBytes();
+                }
+            }
+            assertThat(warnings("cannot connect")).singleElement().asString().contains(NetworkErrors.CLOSED_DURING_TLS);
+            device.close();
+        }
+    }
+
+    @Test
     void host_names_that_cannot_work_are_named() {
         assertThat(NetworkErrors.describe(new ConnectException().initCause(new UnresolvedAddressException())))
                 .isEqualTo("unknown host");
