@@ -109,14 +109,21 @@ class UndeliveredWorkTest {
 
     @Test
     void a_returning_user_sees_hidden_work_that_takes_several_steps_to_restore() {
-        try (Tuning.Scope scope = Tuning.production().with(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS, 2).install()) {
+        try (Tuning.Scope scope = Tuning.production()
+                .with(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS, 2)
+                .install()) {
             annIsOffline(Permissions.ALL);
-            List<String> ids = IntStream.range(0, 5).boxed().flatMap(i -> Stream.of("b/" + i, "c/" + i)).toList();
+            List<String> ids = IntStream.range(0, 5)
+                    .boxed()
+                    .flatMap(i -> Stream.of("b/" + i, "c/" + i))
+                    .toList();
             ids.forEach(id -> put(id, "ann's"));
             logInOffline("ben", Shops.of("a"));
 
             logInOffline("ann", Shops.of("c"));
-            assertThat(ids).filteredOn(id -> text(till, id).equals("ann's")).containsExactly("c/0", "c/1", "c/2", "c/3", "c/4");
+            assertThat(ids)
+                    .filteredOn(id -> text(till, id).equals("ann's"))
+                    .containsExactly("c/0", "c/1", "c/2", "c/3", "c/4");
             logInOffline("ann", Permissions.ALL);
             assertThat(ids).allMatch(id -> text(till, id).equals("ann's"));
         }

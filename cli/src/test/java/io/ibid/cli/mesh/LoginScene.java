@@ -53,7 +53,8 @@ abstract class LoginScene {
 
     private void respond(HttpExchange exchange) throws IOException {
         try (exchange) {
-            Value.Struct request = (Value.Struct) Json.parse(exchange.getRequestBody().readAllBytes());
+            Value.Struct request =
+                    (Value.Struct) Json.parse(exchange.getRequestBody().readAllBytes());
             String response = authenticate(((Value.Text) request.get("token")).value());
             exchange.sendResponseHeaders(200, 0);
             exchange.getResponseBody().write(response.getBytes(UTF_8));

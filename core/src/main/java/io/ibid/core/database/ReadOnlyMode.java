@@ -3,6 +3,7 @@ package io.ibid.core.database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.PermanentStorageException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -17,7 +18,9 @@ final class ReadOnlyMode {
     private final AtomicReference<@Nullable Throwable> cause = new AtomicReference<>();
 
     static boolean mayRecoverFrom(Throwable failure) {
-        return failure instanceof IbidException e && e.code() == ErrorCode.STORE_BACKEND;
+        return failure instanceof IbidException e
+                && e.code() == ErrorCode.STORE_BACKEND
+                && !(e instanceof PermanentStorageException);
     }
 
     /** The error for a write that the store has accepted, but could not make durable. */

@@ -2,6 +2,7 @@ package io.ibid.peer.rocksdb;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.Damage;
 import java.io.IOException;
@@ -47,6 +48,20 @@ final class Failures {
                 ErrorCode.STORE_BACKEND,
                 "cannot " + action + " the store " + directory + ": " + reason + message,
                 cause);
+    }
+
+    /** Such a write touches no file, so its I/O error is that of a flush or compaction. RocksDB repeats those only after a full disk. */
+    static IbidException ofMemtableWrite(Path directory, RocksDBException cause) {
+        IbidException failure = of(directory, "write to", cause);
+        Status status = cause.getStatus();
+        boolean isFatal = failure.code() == ErrorCode.STORE_BACKEND
+                && status != null
+                && status.getCode() == Status.Code.IOError
+                && status.getSubCode() != Status.SubCode.NoSpace;
+        return isFatal
+                ? new PermanentStorageException(
+                        failure.getMessage() + "; remove the cause, and open the database again", cause)
+                : failure;
     }
 
     /** Nothing else about a file keeps it from being mapped for an invalid argument. */

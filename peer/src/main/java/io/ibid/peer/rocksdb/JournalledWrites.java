@@ -73,7 +73,7 @@ final class JournalledWrites implements Writes, Journal.Home {
                     ByteBuffer.allocate(Long.BYTES).putLong(position).array());
             unlogged.write(database, writes);
         } catch (RocksDBException cause) {
-            throw Failures.of(directory, "write to", cause);
+            throw Failures.ofMemtableWrite(directory, cause);
         }
     }
 

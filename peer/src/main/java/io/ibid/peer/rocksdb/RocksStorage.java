@@ -3,6 +3,7 @@ package io.ibid.peer.rocksdb;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.peer.disk.DurableDirectory;
@@ -250,8 +251,7 @@ public final class RocksStorage implements Storage {
     private void checkWritable() {
         Throwable earlier = defect;
         if (earlier != null) {
-            throw new IbidException(
-                    ErrorCode.STORE_BACKEND,
+            throw new PermanentStorageException(
                     "the store " + directory + " rejects writes until it is reopened, because an earlier write failed: "
                             + earlier,
                     earlier);

@@ -267,34 +267,36 @@ public final class LoginDecision {
 
         private Restore() {}
 
-    /** Returns {@link Change#NOTHING} if no document is left. */
-    public Change step(Head head) {
-        Image image = head.image();
-        RetainedDocuments retained = new RetainedDocuments(image);
-        int user = retained.presentUser();
-        List<Change.DocumentChange> writes = new ArrayList<>();
-        List<SidePut> puts = new ArrayList<>();
-        retained.forEachSuspension(user, position, suspended -> {
-            DocumentKey key = suspended.key();
-            position = key;
-            Suspension was = suspended.suspension();
-            Record copy = was.wasVisible() && maySee(key) ? retained.get(key) : null;
-            if (copy != null) {
-                Pending stored = Pending.load(image, key);
-                Delta delta = copy.document().extract(Known.NOTHING);
-                if (stored.base == null || DocumentBounds.fits(stored.base.document(), delta)) {
-                    writes.add(new Change.Write(key, () -> delta, null, stored.stub(), null));
+        /** Returns {@link Change#NOTHING} if no document is left. */
+        public Change step(Head head) {
+            Image image = head.image();
+            RetainedDocuments retained = new RetainedDocuments(image);
+            int user = retained.presentUser();
+            List<Change.DocumentChange> writes = new ArrayList<>();
+            List<SidePut> puts = new ArrayList<>();
+            retained.forEachSuspension(user, position, suspended -> {
+                DocumentKey key = suspended.key();
+                position = key;
+                Suspension was = suspended.suspension();
+                Record copy = was.wasVisible() && maySee(key) ? retained.get(key) : null;
+                if (copy != null) {
+                    Pending stored = Pending.load(image, key);
+                    Delta delta = copy.document().extract(Known.NOTHING);
+                    if (stored.base == null || DocumentBounds.fits(stored.base.document(), delta)) {
+                        writes.add(new Change.Write(key, () -> delta, null, stored.stub(), null));
+                    }
+                    puts.add(new Suspension(was.after(), was.upTo(), false).put(image, user, key));
                 }
-                puts.add(new Suspension(was.after(), was.upTo(), false).put(image, user, key));
-            }
-            return copy == null || !StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS.isReachedBy(puts.size());
-        });
-        return puts.isEmpty()
-                ? Change.NOTHING
-                : new Change.Local(
-                        head.tick(), writes, puts, head.effects(image.identity().epoch()));
-    }
-
+                return copy == null || !StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS.isReachedBy(puts.size());
+            });
+            return puts.isEmpty()
+                    ? Change.NOTHING
+                    : new Change.Local(
+                            head.tick(),
+                            writes,
+                            puts,
+                            head.effects(image.identity().epoch()));
+        }
     }
 
     public Restore restore() {

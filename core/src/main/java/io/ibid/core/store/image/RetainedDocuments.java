@@ -204,7 +204,8 @@ public final class RetainedDocuments {
     /** Likewise, beginning at a document, or at the first one if that is null. */
     public boolean forEachSuspension(int user, @Nullable DocumentKey from, Predicate<Suspended> visitor) {
         byte[] prefix = RetainedKeys.suspensions(user);
-        byte[] start = from == null ? prefix : RetainedKeys.suspension(user, image.collection(from.collection()), from.id());
+        byte[] start =
+                from == null ? prefix : RetainedKeys.suspension(user, image.collection(from.collection()), from.id());
         return forEach(prefix, start, cursor -> {
             byte[] key = cursor.key();
             Suspension suspension = Corruption.read(key, () -> Suspension.read(cursor.value()));

@@ -323,7 +323,8 @@ public final class Session implements Link.Handler, SessionContext {
         handshake.compareClocks(hello, peer);
         if (owner.hasWorseLink(this, peer)) {
             phase = phase.transitionTo(Phase.PROBATION, this);
-            send(new Message.Ping(false, nowMs())); // the remote peer may be on probation too, and then sends only the reply
+            send(new Message.Ping(
+                    false, nowMs())); // the remote peer may be on probation too, and then sends only the reply
         } else {
             open(peer);
         }
