@@ -234,7 +234,7 @@
           <compilerArgs>
             <arg>-Xlint:all,-try,-processing,-requires-automatic,-exports,-serial</arg>
             <arg>${ibid.warnings}</arg>
-            <!-- Otherwise a fresh process generates classes for each concatenation that it meets (docs/internals/decisions/first-sync.md). -->
+            <!-- Otherwise a fresh process generates classes for each concatenation that it meets (docs/internals/decisions/sync.md). -->
             <arg>-XDstringConcat=inline</arg>
           </compilerArgs>
         </configuration>

@@ -7,7 +7,7 @@
  * io.ibid.core.threshold.ThresholdCoverage}. Each enum in this package lists the thresholds of one area, and has a test that fails
  * when one side of a threshold is never reached.
  *
- * <p>Production code never installs a tuning. The reasons for this design are in docs/internals/decisions/thresholds.md.
+ * <p>Production code never installs a tuning. The reasons for this design are in docs/internals/decisions/build.md.
  */
 @NullMarked
 package io.ibid.core.threshold;

@@ -13,7 +13,7 @@ import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * RocksDB's options, and the native objects that must live as long as the database. Numbers behind the choices: docs/internals/decisions/rocksdb.md.
+ * RocksDB's options, and the native objects that must live as long as the database. Numbers behind the choices: docs/internals/decisions/storage.md.
  */
 final class Settings implements AutoCloseable {
 

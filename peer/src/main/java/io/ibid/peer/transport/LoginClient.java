@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The two HTTP requests of a login: the server hands out a challenge, and the device returns it signed with its own key, together with the
- * user's token. See docs/reference/http.md. Any thread; blocks.
+ * user's token. See docs/internals/wire.md. Any thread; blocks.
  */
 final class LoginClient {
     private static final int OK = 200;

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Every actor stays in the document's version vector for good, so the stub keeps their number down. After an eviction only this
  * document gets a new actor. Once the document has many actors, the store keeps its actor across epochs; and if it keeps evicting and
- * rewriting the document, it keeps a copy to continue from. See docs/internals/decisions/actors.md.
+ * rewriting the document, it keeps a copy to continue from. See docs/internals/decisions/removal.md.
  *
  * @param ownHlc the time of the actor's newest event that the store has evicted or purged; 0 if the document has all its events
  * @param lineage null if the store writes the document under the actor of its epoch
