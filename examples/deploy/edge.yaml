@@ -10,6 +10,8 @@ device-name: north-back-office
 connect:
   - https://sync.example.com
 login-file: login
+# If the server has a certificate from its own CA:
+# ca: ca.pem
 
 listen:
   - 0.0.0.0:4040

@@ -5,15 +5,22 @@ data: /var/lib/ibid
 database: shops
 
 http: 0.0.0.0:443
-tls-cert: fullchain.pem
-tls-key: privkey.pem
+# The port for peers on this machine. Devices use the HTTP port.
+peer: 127.0.0.1:4040
+
+# The certificate comes from the server's own CA. Clients trust /var/lib/ibid/ca.pem.
+tls-name:
+  - sync.example.com
+# For a certificate of your own, replace tls-name by these keys. The group ibid must be able to read both files.
+# tls-cert: fullchain.pem
+# tls-key: privkey.pem
 
 # The operator key, which opens everything. Give applications keys of their own: ibid keys create
 api-key-file: api-key
 
-# Devices log in with a token that your service checks.
+# Devices log in with a token that a service checks. This one is ibid-login.service; replace it by yours.
 auth-webhook:
-  staff: https://login.example.com/ibid
+  staff: http://127.0.0.1:4090/login
 webhook-secret-file: webhook-secret
 
 log-format: json

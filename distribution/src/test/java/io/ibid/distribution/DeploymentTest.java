@@ -1,0 +1,93 @@
+package io.ibid.distribution;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Follows docs/operations/deploying.md with the archive of this build. It runs every {@code sh} block in order, and repeats one that is
+ * followed by a {@code text} block until it prints that text. {@code deployment-machine.sh} lists what stands in for the real machine.
+ */
+@Tag("long")
+@EnabledOnOs(OS.LINUX)
+class DeploymentTest {
+    private static final Path ARCHIVES = Path.of(Objects.requireNonNull(System.getProperty("ibid.archives")));
+    private static final Path PAGE = Project.ROOT.resolve("docs/operations/deploying.md");
+    private static final Path MACHINE = Project.ROOT.resolve("distribution/src/test/resources/deployment-machine.sh");
+    private static final Pattern BLOCK = Pattern.compile("```sh\n(.*?)\n```(?:\n```text\n(.*?)\n```)?", Pattern.DOTALL);
+
+    /** Ages one backup beyond the page's 14 days and another not quite, and then makes the next night's backup. */
+    private static final String NEXT_BACKUP = """
+        touch -d '15 days ago' /var/backups/ibid/expired-Z.backup
+        touch -d '13 days ago' /var/backups/ibid/kept-Z.backup
+        systemctl start ibid-backup
+        """;
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void the_page_leads_to_a_restored_server_with_backups_and_a_device_that_logs_in() throws Exception {
+        Files.setPosixFilePermissions(folder, PosixFilePermissions.fromString("rwxr-xr-x"));
+        String archive = Archive.NAME + ".tar.gz";
+        Files.createSymbolicLink(folder.resolve(archive), ARCHIVES.resolve(archive));
+        Path steps = Files.writeString(folder.resolve("steps.sh"), stepsOfThePage() + NEXT_BACKUP);
+        Path root = folder.resolve("root");
+
+        String output = new Command(folder, "bash", MACHINE, steps)
+                .with("ROOT", root)
+                .with("SERVICE_USER", serviceUser())
+                .with("HTTPS_PORT", Project.freePort())
+                .with("PEER_PORT", Project.freePort())
+                .with("LOGIN_PORT", Project.freePort())
+                .with("DEVICE_PORT", Project.freePort())
+                .output();
+
+        assertThat(output).contains("restored shops at commit");
+        assertThat(root.resolve("run/ibid.log")).content().doesNotContain("\"level\":\"ERROR\"");
+        Path backups = root.resolve("var/backups/ibid");
+        assertThat(backups.resolve("latest.backup")).isNotEmptyFile();
+        assertThat(backups.resolve("kept-Z.backup")).exists();
+        assertThat(backups.resolve("expired-Z.backup")).doesNotExist();
+    }
+
+    private static String stepsOfThePage() throws IOException {
+        String page = Files.readString(PAGE);
+        assertThat(page).as("the page installs the version of this build").contains(Archive.NAME + ".tar.gz");
+        String steps =
+                BLOCK.matcher(page).results().map(DeploymentTest::step).collect(Collectors.joining("\n", "", "\n"));
+        assertThat(steps)
+                .as("each URL names $HOST or 127.0.0.1")
+                .doesNotContainPattern("://(?!\\$HOST|127\\.0\\.0\\.1)");
+        return steps;
+    }
+
+    private static String step(MatchResult block) {
+        String expected = block.group(2);
+        return expected == null ? block.group(1) : "await_output " + quoted(block.group(1)) + " " + quoted(expected);
+    }
+
+    private static String quoted(String text) {
+        return "'" + text.replace("'", "'\\''") + "'";
+    }
+
+    /** Only a user of its own shows that the server may use the files that the steps create. Switching to one needs root. */
+    private String serviceUser() throws IOException, InterruptedException {
+        String probe =
+                "setpriv --reuid nobody --regid \"$(id -g nobody)\" --clear-groups \"$JAVA_HOME/bin/java\" -version";
+        boolean canSwitch = new Command(folder, "sh", "-c", probe).run().code() == 0;
+        return canSwitch ? "nobody" : System.getProperty("user.name");
+    }
+}
