@@ -324,6 +324,31 @@ class ContentDeliveryTest {
         assertThat(database(till).sync().status().isDelivered(ofFirst)).isTrue();
     }
 
+    @ParameterizedTest
+    @CsvSource({"a, true", "b, true", "a, false"})
+    void a_photo_whose_token_the_server_has_does_not_wait_for_a_later_change_that_cannot_be_sent(
+            String editor, boolean isHiddenByLogin) {
+        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = scene.device(Shops.of("north"));
+        Content photo = scene.photos.share(till, "north/1", bytes(PHOTO_BYTES));
+        scene.connect(till, scene.server);
+        scene.lab.run(2_000);
+        scene.disconnect(till, scene.server);
+        scene.logIn(till, editor, Shops.of("north"));
+        scene.lab.run(100);
+        scene.lab.write(till, t -> Lab.set(t, PHOTOS, "north/1", "note", "later"));
+        if (!isHiddenByLogin) {
+            scene.evict(till, "north/1");
+        }
+        scene.logIn(till, "a", Shops.of("south"));
+        scene.lab.run(100);
+        assertThat(stores(scene.server, photo)).isFalse();
+
+        scene.connect(till, scene.server);
+        scene.awaitDelivery(till, photo);
+        assertThat(Lab.field(scene.server, PHOTOS, "north/1", "note")).isEqualTo("nothing");
+    }
+
     @Test
     void a_photo_that_no_login_may_send_waits_for_its_author_or_goes_when_it_is_given_up() {
         Scene scene = new Scene();

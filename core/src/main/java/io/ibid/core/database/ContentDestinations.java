@@ -7,8 +7,11 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.Connection;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.store.decision.OwnChanges;
+import io.ibid.core.store.image.Absences;
 import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -54,9 +57,23 @@ final class ContentDestinations implements Destinations {
     public boolean isTokenDelivered(Published now, UndeliveredContents.Entry entry) {
         DocumentKey key = entry.document();
         Record record = now.record(key);
-        return !RetainedDocuments.references(now.retained().copies(key)).contains(entry.id())
+        return now.retained().copies(key).stream().noneMatch(copy -> mayHaveAddedToken(now, copy, entry))
                 && (record == null
                         || sync.deliveries().isSettled(record, entry.commit() > 0 ? entry.commit() : record.commit()));
+    }
+
+    /** Whether the copy's undelivered changes may include the token. It may also carry one that an earlier, delivered change has added. */
+    private boolean mayHaveAddedToken(Published now, RetainedDocuments.Copy copy, UndeliveredContents.Entry entry) {
+        if (!References.of(copy.record()).contains(entry.id())) {
+            return false;
+        }
+        if (entry.commit() == 0) {
+            return true;
+        }
+        Suspension suspension = now.retained().suspension(copy.user(), entry.document());
+        long deliveredUpTo =
+                suspension == null ? sync.deliveries().settledUpTo(entry.document().collection()) : suspension.after();
+        return entry.commit() > deliveredUpTo && !Absences.of(now.image(), copy.user()).contains(entry.commit());
     }
 
     @Override
