@@ -6,6 +6,8 @@ import io.ibid.core.database.Write;
 import io.ibid.core.database.WritePath;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Decided;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.decision.Decision;
@@ -65,6 +67,34 @@ class FullDiskTest {
         restartAfterPowerCut(device);
         assertThat(Lab.field(device, "bills", "kept", "n")).isEqualTo("2");
         assertThat(Lab.knows(device, "bills", "lost")).isFalse();
+    }
+
+    @Test
+    void a_copy_that_is_delivered_meanwhile_is_dropped_afterwards_in_the_same_session() {
+        start();
+        SyncEngine sync = Lab.process(device).database().sync();
+        sync.disconnect(server.address());
+        lab.write(device, transaction -> Lab.insert(transaction, "orders", "evicted", "n", 2));
+        lab.write(device, transaction -> Lab.evict(transaction, "orders", "evicted"));
+        // The subscription would bring the order back by itself, and that drops the copy too.
+        lab.unsubscribe(device, ORDERS);
+        sync.connect(server.address());
+        device.disk().inject(Fault.DISK_FULL);
+        lab.run(5_000);
+        assertThat(Lab.field(server, "orders", "evicted", "n")).isEqualTo("2");
+        assertThat(retained(device)).isOne();
+
+        lab.sent.clear();
+        device.disk().repair();
+        lab.run(3_000);
+        assertThat(retained(device)).isZero();
+        assertThat(lab.labels()).contains("FORGET").doesNotContain("HELLO");
+    }
+
+    private static long retained(SimulatedPeer peer) {
+        try (Published state = Lab.process(peer).database().published()) {
+            return state.retained().count();
+        }
     }
 
     @Test

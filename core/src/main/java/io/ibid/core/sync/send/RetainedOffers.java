@@ -367,7 +367,7 @@ final class RetainedOffers {
         closed.clear();
         postponed.forEach(key -> queued.putIfAbsent(key, Step.START));
         postponed.clear();
-        deliveries.release(confirmed);
+        release(confirmed);
         // The remote peer assumes that we hold what we sent it. A release reports the eviction again by itself.
         if (!lacking.isEmpty()) {
             context.session().reportEvicted(lacking);
@@ -375,5 +375,11 @@ final class RetainedOffers {
         if (scan == Scan.RESTART_PENDING) {
             restart(false);
         }
+    }
+
+    /** Tries again while the disk is full. If the session ends first, the next one offers the copies again. */
+    private void release(List<Entry> confirmed) {
+        context.host().deliveries().release(confirmed, left -> context.timers()
+                .after(FIRST_RETRY_MS, () -> context.session().event(() -> release(left))));
     }
 }

@@ -30,6 +30,7 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -346,19 +347,22 @@ public final class Deliveries implements DeliveryStatus {
         isChangingUser = isChanging;
     }
 
-    /** Drops retained copies that are delivered, in several commits if there are many. */
-    public void release(List<RetainedDocuments.Entry> confirmed) {
+    /**
+     * Drops retained copies that are delivered, in several commits if there are many.
+     *
+     * @param onFailure gets the copies that are left if the storage rejects a commit
+     */
+    public void release(List<RetainedDocuments.Entry> confirmed, Consumer<List<RetainedDocuments.Entry>> onFailure) {
         if (confirmed.isEmpty()) {
             return;
         }
         int count = SyncThreshold.CHANGE_SCAN_ENTRIES.cap(confirmed.size());
         writer.submit(new ReleaseDecision(confirmed.subList(0, count)), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
-                log.warn(
-                        "Delivered copies of evicted documents stay on disk until the next session: {}",
-                        cause.getMessage());
+                log.debug("Dropping the delivered copies of evicted documents failed: {}", cause.getMessage());
+                onFailure.accept(confirmed);
             } else {
-                release(confirmed.subList(count, confirmed.size()));
+                release(confirmed.subList(count, confirmed.size()), onFailure);
             }
         });
     }
