@@ -47,6 +47,35 @@ class EvictionRacesTest extends SessionScene {
         assertThat(Lab.field(device, "cars", "own", "color")).isEqualTo("red");
     }
 
+    /** The server has only the copy, so it has no merge to send back. */
+    @Test
+    void a_subscription_brings_back_a_copy_although_a_version_that_the_server_refuses_has_taken_its_place() {
+        Withholding acks = startDeviceAndServer(true);
+        insertCars(server, 1);
+        lab.run(2_000);
+        SyncEngine sync = Lab.process(device).database().sync();
+        sync.stop();
+        lab.write(device, t -> Lab.insert(t, "cars", "own", "color", "red"));
+        lab.write(device, t -> Lab.evict(t, "cars", "own"));
+        sync.restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", SyncScope.LOCAL_PEER_ONLY))));
+        sync.start();
+        // This unit confirms the eviction, so that the next session does not name it.
+        lab.write(server, t -> Lab.insert(t, "cars", "other", "color", "blue"));
+        lab.run(2_000);
+        sync.stop();
+        acks.hold(Message.Ack.class::isInstance);
+        sync.restrictTo(new SyncScopes(new TreeMap<>()));
+        sync.start();
+        lab.run(2_000);
+        assertThat(Lab.knows(server, "cars", "own")).isTrue();
+        device.jumpClock(86_400_000);
+        lab.write(device, t -> Lab.insert(t, "cars", "own", "seats", 4));
+        acks.release();
+        lab.run(5_000);
+        assertThat(Lab.field(server, "cars", "own", "seats")).isEqualTo("nothing");
+        assertThat(Lab.field(device, "cars", "own", "color")).isEqualTo("red");
+    }
+
     /** A progressive backfill is applied before the live lane. */
     @Test
     void a_departure_on_a_backfill_lane_is_not_undone_by_an_older_version_on_the_live_lane() {

@@ -101,8 +101,8 @@ public final class Commit implements AutoCloseable {
     }
 
     /**
-     * The documents that are older than their retained copy, which this commit has dropped. That happens when INITIAL inserts an evicted id
-     * again. They are not touched, but remote peers must hear of them as of evicted ones.
+     * The documents that lack changes of their retained copy, which this commit has dropped. That happens when an evicted id is inserted
+     * again, or comes back for another user. They are not touched, but remote peers must hear of them as of evicted ones.
      */
     public List<DocumentKey> behindReleasedCopy() {
         return behindReleasedCopy;

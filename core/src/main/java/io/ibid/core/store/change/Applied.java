@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param evictions how many entries the table of evicted documents has
  * @param evicts whether documents were forgotten
- * @param behindReleasedCopy the documents that are older than their retained copy, which was dropped
+ * @param behindReleasedCopy the documents that lack changes of their retained copy, which was dropped
  * @param touched null: to be read back from the change index
  */
 public record Applied(

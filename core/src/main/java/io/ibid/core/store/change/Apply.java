@@ -234,8 +234,8 @@ public final class Apply {
                 copies.stream().map(copy -> copy.record().vv()).reduce(VersionVector.EMPTY, VersionVector::join);
         if (record == null) {
             evict(collection, key, null, Eviction.stubOf(base.eviction(collection, key.id())));
-        } else if (record.vv().isAtMost(sent) && !sent.isAtMost(record.vv())) {
-            // The merge of the two is the copy, so no remote peer sees a reason to send it back.
+        } else if (!sent.isAtMost(record.vv())) {
+            // A remote peer that has nothing but the copy sees no reason to send it back.
             tables.noteEviction(collection, key.id());
             behindReleasedCopy.add(key);
             evicts = true;
