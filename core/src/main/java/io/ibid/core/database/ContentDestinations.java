@@ -71,9 +71,11 @@ final class ContentDestinations implements Destinations {
             return true;
         }
         Suspension suspension = now.retained().suspension(copy.user(), entry.document());
-        long deliveredUpTo =
-                suspension == null ? sync.deliveries().settledUpTo(entry.document().collection()) : suspension.after();
-        return entry.commit() > deliveredUpTo && !Absences.of(now.image(), copy.user()).contains(entry.commit());
+        long deliveredUpTo = suspension == null
+                ? sync.deliveries().settledUpTo(entry.document().collection())
+                : suspension.after();
+        return entry.commit() > deliveredUpTo
+                && !Absences.of(now.image(), copy.user()).contains(entry.commit());
     }
 
     @Override

@@ -52,6 +52,9 @@ public final class Claims {
     private final TreeMap<String, BitSet> scoped = new TreeMap<>();
 
     private final TreeSet<String> blind = new TreeSet<>();
+    /** By peer: the documents of which it has lost a version with a restore. */
+    private final Map<Integer, Set<DocumentKey>> rolledBack = new TreeMap<>();
+
     private boolean isTimeKept = true;
     private final TreeSet<String> completed = new TreeSet<>();
     private final TreeSet<String> ownKinds = new TreeSet<>();
@@ -184,6 +187,15 @@ public final class Claims {
         }
     }
 
+    void rolledBack(int peer, DocumentKey key) {
+        rolledBack.computeIfAbsent(peer, first -> new TreeSet<>()).add(key);
+    }
+
+    /** A sender that has lost the document with a restore does not know that it once sent it, when a version comes that no query selects. */
+    private boolean wasRolledBack(int sender, DocumentKey key) {
+        return rolledBack.containsKey(sender) && rolledBack.get(sender).contains(key);
+    }
+
     void deleted(DocumentKey key) {
         deleted.add(key);
     }
@@ -250,6 +262,15 @@ public final class Claims {
 
     // ---- what is promised
 
+    boolean isServer(int peer) {
+        return population.servers().get(peer);
+    }
+
+    boolean subscribesTo(int peer, String collection) {
+        return isServer(peer)
+                || wished(peer).stream().anyMatch(wish -> wish.collection().equals(collection));
+    }
+
     /** The subscriptions that the peer has had from the start. */
     SortedSet<Wish> always(int peer) {
         return always.get(peer);
@@ -291,7 +312,10 @@ public final class Claims {
         }
         return isIn(wishes, key)
                 || wishes.stream().anyMatch(wish -> wish.selects(key, kind))
-                || (own != null && isSelected(wishes, own) && isKnownToSender(receiver, own));
+                || (own != null
+                        && isSelected(wishes, own)
+                        && isKnownToSender(receiver, own)
+                        && !wasRolledBack(sender, key));
     }
 
     /** A sender that has not seen the receiver's own write cannot know that the receiver holds the document, or that a query selects it. */

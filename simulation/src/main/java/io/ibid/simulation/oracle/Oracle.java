@@ -17,12 +17,14 @@ import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.population.Wish;
 import java.util.ArrayList;
@@ -309,6 +311,14 @@ public final class Oracle {
         }
     }
 
+    /** A server resumes a transfer even if it has more evictions than it can name, and the staged part may contain those documents. */
+    void offeredCheckpoint(int sender) {
+        Shown shown = shown(sender);
+        if (claims.isServer(sender) && shown.gaps.openSince(0).size() > SyncThreshold.RESUME_EVICTIONS.value()) {
+            shown.unreported.addAll(shown.gaps.lostDocuments());
+        }
+    }
+
     /** The sender's commit in the stored resume token; 0 without one. */
     static long position(Published state, StoreId sender) {
         Token stored = state.token(sender);
@@ -384,6 +394,7 @@ public final class Oracle {
                 "what it had shown before");
         shown.evicted.forEach((key, had) -> loseUnlessKept(shown, key, had, vv(state, key)));
         shown.evicted.clear();
+        loseUnshownCopies(peer, state);
         List<Written> fresh = seeAll(peer, state);
         state.tokens().keySet().forEach(sender -> inheritGaps(shown, state, sender));
         shown.gaps.openSince(state.commitId()).forEach(key -> closeGapIfBack(shown, key, state.commitId()));
@@ -397,6 +408,18 @@ public final class Oracle {
         check(peer, shown, state, fresh);
     }
 
+    /** A crash may come after a document was written and hidden again, before readers have seen either. */
+    private void loseUnshownCopies(int peer, Published state) {
+        for (DocumentKey key : truth.keySet()) {
+            for (RetainedDocuments.Copy copy : state.retained().copies(key)) {
+                VersionVector hidden = copy.record().vv();
+                if (!hidden.isAtMost(everShown(peer, key))) {
+                    loseUnlessKept(shown(peer), key, hidden, vv(state, key));
+                }
+            }
+        }
+    }
+
     /** The whole folder was put back to an older state, or is another one's: what it shows begins anew, and others may know more of it. */
     public void restored(int peer, Published state) {
         shownByPeer.remove(peer);
@@ -405,6 +428,9 @@ public final class Oracle {
         // What the peer has ever had and lacks now counts as evicted.
         for (DocumentKey key : truth.keySet()) {
             loseUnlessKept(shown(peer), key, evictedWrites.everShown(peer, key), vv(state, key));
+            if (shown(peer).gaps.isLost(key)) {
+                claims.rolledBack(peer, key);
+            }
         }
         inheritGaps(shown(peer), everLost);
         for (Written transaction : written) {
@@ -515,7 +541,7 @@ public final class Oracle {
             for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
                 Record record = has.record(entry.key());
                 if (record != null
-                        && isChecked(supplier, receiver, record, gets.record(entry.key()))
+                        && isChecked(supplier, receiver, record, entry.origin(), gets)
                         && !record.vv().isAtMost(vv(gets, entry.key()))) {
                     throw new Violation(
                             "I4",
@@ -524,6 +550,17 @@ public final class Oracle {
                 }
             }
         }
+    }
+
+    /**
+     * A sender does not return a version to the peer from which it came, unless that peer reports an eviction. In two cases it does not, and
+     * the document comes back only by anti-entropy.
+     */
+    private boolean isEvictionUnreported(int supplier, int receiver, Published gets, DocumentKey key) {
+        Shown shown = shown(receiver);
+        boolean isCopyUnwanted =
+                !gets.retained().copies(key).isEmpty() && !claims.subscribesTo(supplier, key.collection());
+        return shown.gaps.isLost(key) && (shown.unreported.contains(key) || isCopyUnwanted);
     }
 
     /**
@@ -543,12 +580,16 @@ public final class Oracle {
         });
     }
 
-    private boolean isChecked(int supplier, int receiver, Record has, @Nullable Record gets) {
+    /** @param origin the store from which the supplier has its version */
+    private boolean isChecked(int supplier, int receiver, Record has, @Nullable StoreId origin, Published state) {
+        Record gets = state.record(has.key());
+        boolean isPresumedHeld =
+                state.storeId().equals(origin) && isEvictionUnreported(supplier, receiver, state, has.key());
         boolean mayBePurged = has.isTombstone() && claims.isOutlived(has.key()) && gets == null;
         return claims.user(receiver).rights().mayRead(has.key())
                 && Claims.isWanted(
                         claims.wished(receiver), has.key(), gets == null ? Wish.kind(has) : Value.MISSING, gets)
-                && shares.count("I4", !mayBePurged && isOwed(supplier, receiver, has, gets));
+                && shares.count("I4", !mayBePurged && !isPresumedHeld && isOwed(supplier, receiver, has, gets));
     }
 
     /**

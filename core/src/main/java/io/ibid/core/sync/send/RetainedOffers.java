@@ -379,7 +379,11 @@ final class RetainedOffers {
 
     /** Tries again while the disk is full. If the session ends first, the next one offers the copies again. */
     private void release(List<Entry> confirmed) {
-        context.host().deliveries().release(confirmed, left -> context.timers()
-                .after(FIRST_RETRY_MS, () -> context.session().event(() -> release(left))));
+        context.host()
+                .deliveries()
+                .release(
+                        confirmed,
+                        left -> context.timers()
+                                .after(FIRST_RETRY_MS, () -> context.session().event(() -> release(left))));
     }
 }
