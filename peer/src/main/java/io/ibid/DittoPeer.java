@@ -118,7 +118,7 @@ public final class DittoPeer {
         return identityServiceMetadata.toMap();
     }
 
-    /** The {@code identityServiceMetadata} of the peer's login. Empty without a login, and for a peer that is not connected directly. */
+    /** The {@code identityServiceMetadata} of the peer's login. The server signs it, so it holds over any number of hops. Empty without a login. */
     public DittoJsonSerializable.ObjectValue getIdentityServiceMetadataObject() {
         return identityServiceMetadata;
     }

@@ -16,6 +16,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -27,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles every Java block of the README and the manual. The module {@code kotlin} checks the Kotlin blocks. */
+/** Compiles every Java block of the manual, and runs those that need only a database. {@code GuideTest} runs the whole programs. */
 @Tag("slow")
 @Timeout(180)
 class ManualCodeTest {
@@ -66,9 +68,8 @@ class ManualCodeTest {
         return """
             import io.ibid.*; import io.ibid.serialization.*; import java.nio.file.*; import java.util.*;
             public class %s {
-                static Ditto ditto;
-                static DittoQueryResultItem item;
-                static void show(Object bytes, Object total) {}
+                public static Ditto ditto;
+                public static DittoQueryResultItem item;
                 public static void run() throws Exception {
             %s
                 }
@@ -123,29 +124,73 @@ class ManualCodeTest {
     }
 
     @Test
-    void the_first_example_of_the_sdk_page_gets_its_order_to_the_server_that_the_page_starts() throws Exception {
-        Path page = DOCS.resolve("guide/sdk.md");
-        Matcher command = Pattern.compile("ibid serve .*--database (\\w+)").matcher(Files.readString(page));
-        assertThat(command.find()).isTrue();
-        try (OpenDatabase server =
-                OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), command.group(1)))) {
+    void the_examples_on_reading_and_writing_archive_the_finished_task() throws Exception {
+        try (Ditto ditto = open()) {
+            run(ditto, blocks(DOCS.resolve("guide/reading-and-writing.md")));
+            assertThat(rows(ditto, "SELECT * FROM tasks")).isEmpty();
+            assertThat(rows(ditto, "SELECT * FROM archive"))
+                    .containsExactly("{\"_id\":\"t1\",\"done\":true,\"title\":\"buy milk\"}");
+        }
+    }
+
+    @Test
+    void the_examples_on_subscriptions_evict_the_old_day() throws Exception {
+        try (Ditto ditto = open()) {
+            ditto.store.execute("INSERT INTO orders DOCUMENTS ({'day': '2026-03-15'}), ({'day': '2026-03-16'})");
+            run(ditto, blocks(DOCS.resolve("guide/subscriptions.md")));
+            assertThat(rows(ditto, "SELECT day FROM orders")).containsExactly("{\"day\":\"2026-03-16\"}");
+            assertThat(ditto.getSync().getSubscriptions()).hasSize(1);
+        }
+    }
+
+    @Test
+    void the_example_on_undelivered_work_lists_its_order_until_the_server_has_it() throws Exception {
+        try (OpenDatabase server = OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), "shop"));
+                Ditto ditto = open()) {
             server.sync().start(List.of("127.0.0.1:0"), List.of());
-            String code = blocks(page).getFirst().code;
-            assertThat(code).contains("127.0.0.1:4040", "data/till-1");
-            compile(List.of(new Block(
-                    "Till",
-                    code.replace("127.0.0.1:4040", server.sync().listening().getFirst())
-                            .replace(
-                                    "data/till-1",
-                                    directory.resolve("till").toString().replace('\\', '/')))));
-            try (URLClassLoader loader = new URLClassLoader(
-                    new URL[] {directory.toUri().toURL()}, getClass().getClassLoader())) {
-                loader.loadClass("Till").getMethod("run").invoke(null);
-            }
+            String address = server.sync().listening().getFirst();
+            ditto.updateTransportConfig(config -> config.connect().addTcpServers(address));
+            run(ditto, blocks(DOCS.resolve("guide/undelivered.md")).subList(0, 1));
+            assertThat(rows(ditto, "SELECT reason FROM system:undelivered"))
+                    .containsExactly("{\"reason\":\"waiting\"}");
+
+            ditto.sync.start();
+            Long commit = ditto.store.execute("UPDATE orders SET paid = true").getCommitId();
+            ditto.getSync()
+                    .whenSyncedToServer(Objects.requireNonNull(commit))
+                    .toCompletableFuture()
+                    .get(60, TimeUnit.SECONDS);
             try (Execution orders =
                     server.execute("SELECT * FROM orders", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
                 assertThat(orders.rest()).hasSize(1);
             }
         }
+    }
+
+    private Ditto open() {
+        return DittoFactory.create(new DittoConfig.Builder("shop")
+                .persistenceDirectory(directory.resolve("device"))
+                .build());
+    }
+
+    private void run(Ditto ditto, List<Block> blocks) throws Exception {
+        compile(blocks);
+        DittoQueryResultItem item =
+                ditto.store.execute("SELECT 'buy milk' AS title").getItems().getFirst();
+        URL[] classes = {directory.toUri().toURL()};
+        try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader())) {
+            for (Block block : blocks) {
+                Class<?> example = loader.loadClass(block.name);
+                example.getField("ditto").set(null, ditto);
+                example.getField("item").set(null, item);
+                example.getMethod("run").invoke(null);
+            }
+        }
+    }
+
+    private static List<String> rows(Ditto ditto, String query) {
+        return ditto.store.execute(query).getItems().stream()
+                .map(DittoQueryResultItem::getJsonString)
+                .toList();
     }
 }

@@ -41,8 +41,8 @@ class InertSettingsAcceptanceTest {
     }
 
     private static List<String> documented() throws Exception {
-        String page = Files.readString(Path.of("..", "docs", "guide", "sdk.md"));
-        String table = page.substring(page.indexOf("Settings that are accepted"), page.indexOf("## Beyond"));
+        String page = Files.readString(Path.of("..", "docs", "guide", "moving-from-ditto.md"));
+        String table = page.substring(page.indexOf("## Settings without effect"), page.indexOf("## What Ibid adds"));
         return table.lines()
                 .filter(line -> line.startsWith("| `"))
                 .flatMap(line -> found("`([^`]+)`", line.split("\\|")[1]).stream())

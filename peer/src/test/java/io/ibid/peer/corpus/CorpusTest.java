@@ -46,7 +46,10 @@ class CorpusTest {
                 "joins.txt",
                 "server.txt",
                 "reference/dql.md",
-                "guide/traps.md",
+                "reference/traps.md",
+                "guide/reading-and-writing.md",
+                "guide/modelling.md",
+                "guide/schema-changes.md",
             })
     void the_statements_answer_what_the_corpus_says(String name) {
         CorpusFile file = CorpusFile.read(name);

@@ -20,10 +20,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes the walk that docs/guide/tour.md describes, and holds each of its stops against the code. */
+/** Makes the walk that docs/internals/tour.md describes, and holds each of its stops against the code. */
 @Tag("slow")
 class TourTest {
-    private static final Path TOUR = Path.of("..", "docs", "guide", "tour.md");
+    private static final Path TOUR = Path.of("..", "docs", "internals", "tour.md");
     private static final Pattern STOP = Pattern.compile("\\[`(\\w+)\\.(\\w+)`\\]\\((\\S+?\\.java)\\)");
 
     /** One link of the tour. */

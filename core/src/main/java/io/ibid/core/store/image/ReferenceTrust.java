@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Which references to attachments are backed by their content. Anybody who knows an attachment's id can write a token for it, so a reference
  * that a restricted writer may have added is marked as <i>unconfirmed</i>, and gives no restricted reader access until the mark is removed. A
- * reference without a mark is confirmed. See docs/guide/permissions.md. Stateless.
+ * reference without a mark is confirmed. See docs/reference/permissions.md. Stateless.
  */
 public final class ReferenceTrust {
     /** The value of a mark. Like a {@link SidePut}, it begins with a commit. */

@@ -15,7 +15,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** The undelivered work of all sources, from which the status and the waits derive. See docs/guide/eviction.md. Any thread. */
+/** The undelivered work of all sources, from which the status and the waits derive. See docs/reference/delivery.md. Any thread. */
 public final class UndeliveredWork implements UndeliveredSource {
     private static final int ID_BYTES = 16;
 
