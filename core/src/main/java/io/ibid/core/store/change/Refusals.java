@@ -70,6 +70,11 @@ public final class Refusals {
 
     public void add(DocumentKey key, Refused refused) {
         count(refused.reason(), key);
+        list(key, refused);
+    }
+
+    /** Tells the sender that this store lacks a version which it would refuse, without counting a refused change. */
+    public void list(DocumentKey key, Refused refused) {
         if (documents.containsKey(key)) {
             documents.put(key, refused);
         } else if (SyncThreshold.SET_ASIDE_BYTES.isExceededBy(documentBytes + listedBytes(key))) {
@@ -129,7 +134,7 @@ public final class Refusals {
     }
 
     public boolean isEmpty() {
-        return counts.isEmpty();
+        return counts.isEmpty() && !needsReport();
     }
 
     public long count(Reason reason) {

@@ -158,11 +158,18 @@ final class UnitDecision {
         boolean isNeedless = here.isEmpty()
                 ? staged.delta().isTombstone() || unit.reception().interest(key.collection()) == Reception.Interest.NONE
                 : staged.vv().isAtMost(here);
+        count(staged, refused);
         if (isNeedless) {
-            refusals.count(refused.reason(), key);
             refusals.passed(key);
         } else {
-            refusals.add(key, refused);
+            refusals.list(key, refused);
+        }
+    }
+
+    /** A digest offers no change. A device asks with it whether changes that its login may not send have arrived. */
+    private void count(IncomingUnit.Staged staged, Refusals.Refused refused) {
+        if (refused.reason() != Refusals.Reason.PERMISSION || !staged.delta().isDigest()) {
+            refusals.count(refused.reason(), staged.key());
         }
     }
 
@@ -174,11 +181,12 @@ final class UnitDecision {
         boolean deletesNothing = staged.delta().isTombstone()
                 && IntStream.range(0, vv.size()).allMatch(i -> here.indexOf(vv.actor(i)) < 0);
         if (unit.reception().interest(key.collection()) == Reception.Interest.NONE) {
-            refusals.count(refused.reason(), key);
+            count(staged, refused);
         } else if ((vv.isAtMost(here) || deletesNothing) && unit.reception().isWrittenBySender(vv)) {
             refusals.passed(key);
         } else {
-            refusals.add(key, refused);
+            count(staged, refused);
+            refusals.list(key, refused);
         }
     }
 
