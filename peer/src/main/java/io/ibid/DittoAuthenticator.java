@@ -54,6 +54,7 @@ public final class DittoAuthenticator {
                 this::expires);
         database.sync().logins().expect(server, renewal::onLoginChanged);
         // A crash may have come between the last login and the hiding of the former user's work.
+        // If that fails again, the core logs it, and the status shows nobody until it succeeds.
         database.sync().awaitLoginApplied();
     }
 
@@ -159,7 +160,8 @@ public final class DittoAuthenticator {
      * @param provider verifies the token: {@link DittoAuthenticationProvider#custom} names one of the server's providers, and
      *     {@link DittoAuthenticationProvider#development} stands for {@code ibid serve --dev-token}
      * @return a stage of the outcome. A rejected login or an unresponsive server does not fail the stage: {@link LoginResult#exception}
-     *     then holds {@code authentication/failed-to-authenticate}
+     *     then holds {@code authentication/failed-to-authenticate}. It holds {@code store/backend} if the storage cannot hide what
+     *     this login may not see, as on a full disk. Nobody is authenticated then, and the login takes effect when the storage recovers
      */
     public CompletionStage<LoginResult> login(String token, DittoAuthenticationProvider provider) {
         Objects.requireNonNull(token, "token");
@@ -216,8 +218,8 @@ public final class DittoAuthenticator {
     private LoginResult attempt(String token, DittoAuthenticationProvider provider) {
         try {
             Login login = database.sync().logins().login(server, provider.rawValue(), token);
-            database.sync().awaitLoginApplied();
-            return new LoginResult(login.clientInfo(), null);
+            IbidException failure = database.sync().awaitLoginApplied();
+            return new LoginResult(login.clientInfo(), failure == null ? null : DittoException.of(failure));
         } catch (LoginRejectedException e) {
             return new LoginResult(e.clientInfo(), DittoException.of(e));
         } catch (IbidException e) {
@@ -305,10 +307,11 @@ public final class DittoAuthenticator {
         }
     }
 
-    /** Returns the current authentication status. A login from an earlier process counts. */
+    /** Returns the current authentication status. A login counts once it has taken effect, also one from an earlier process. */
     public DittoAuthenticationStatus getStatus() {
         Login login = database.sync().logins().current(server);
-        return login == null ? NOBODY : new DittoAuthenticationStatus(true, login.userId());
+        String user = login == null ? null : database.sync().userInEffect(login.userId());
+        return user == null ? NOBODY : new DittoAuthenticationStatus(true, user);
     }
 
     /**

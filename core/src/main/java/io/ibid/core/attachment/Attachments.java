@@ -71,6 +71,7 @@ public final class Attachments implements SideChannel {
 
     /** Must be given every commit. */
     public void onCommit(Commit commit) {
+        commit.newReferences().forEach(collector::onReferenced);
         fetches.handover.onCommit(commit);
     }
 
@@ -157,7 +158,7 @@ public final class Attachments implements SideChannel {
             return;
         }
         pins.add(id);
-        collector.restartGrace(id);
+        collector.onAdded(id);
         Content known = inventory.content(id);
         if (known != null) {
             done.accept(new Added.Kept(known));
@@ -189,7 +190,7 @@ public final class Attachments implements SideChannel {
 
     /** The content, pinned, if all of it is here and this peer's login may see it. */
     public @Nullable Content find(AttachmentId id) {
-        if (collector.isLeaving(id, () -> {}) || (!pins.holds(id) && fetches.handover.hides(id))) {
+        if (collector.isLeaving(id, () -> {}) || isHidden(id)) {
             return null;
         }
         Content content = inventory.content(id);
@@ -197,6 +198,11 @@ public final class Attachments implements SideChannel {
             pins.add(id);
         }
         return content;
+    }
+
+    /** A handle or a transfer of the former user may still hold a content, so a pin does not show it. */
+    private boolean isHidden(AttachmentId id) {
+        return collector.isDiscarded(id) || (!collector.isUnattached(id) && fetches.handover.hides(id));
     }
 
     /**
@@ -210,9 +216,14 @@ public final class Attachments implements SideChannel {
                 decided -> done.accept(decided instanceof Decided.Failed(Throwable cause) ? cause : null));
     }
 
-    /** Deletes a content at once and erases it from the files, unless it is held or a document refers to it. */
+    /** Deletes a content at once and erases it from the files, unless a document refers to it. One that is held is hidden, and goes when it is released. */
     public void discard(AttachmentId id) {
         collector.discard(id);
+    }
+
+    /** Discards every content that documents no longer refer to, and then calls back with null or with the failure. */
+    public void discardUnreferenced(Consumer<@Nullable Throwable> done) {
+        collector.discardUnreferenced(null, done);
     }
 
     /** One more holder of a content that is pinned already. */
@@ -222,6 +233,7 @@ public final class Attachments implements SideChannel {
 
     public void unpin(AttachmentId id) {
         pins.remove(id);
+        collector.retryDiscard(id);
     }
 
     /**

@@ -14,8 +14,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -39,6 +41,14 @@ final class Collector {
     private final SortedMap<AttachmentId, Long> unneededSinceMs = new TreeMap<>();
     private final Map<AttachmentId, List<Runnable>> leaving = new LinkedHashMap<>();
 
+    /** The contents that were added, and that no document has referred to since. The application may be about to write their tokens. */
+    private final SortedSet<AttachmentId> unattached = new TreeSet<>();
+
+    /** The contents that were discarded while something held them. */
+    private final SortedSet<AttachmentId> discarded = new TreeSet<>();
+
+    private boolean isStarted;
+
     /** How many backups are reading the contents. */
     private int pauses;
 
@@ -54,6 +64,7 @@ final class Collector {
 
     /** From now on it runs by itself. */
     void start() {
+        isStarted = true;
         inventory.env.timers().after(EVERY_MS, () -> {
             start();
             look();
@@ -76,9 +87,11 @@ final class Collector {
 
     void resume() {
         pauses--;
+        List.copyOf(discarded).forEach(this::discard);
     }
 
     private void look() {
+        List.copyOf(discarded).forEach(this::discard);
         List<Candidate> found = new ArrayList<>();
         inventory.env.offload().run(() -> scan(found), failure -> {
             if (failure == null) {
@@ -127,17 +140,80 @@ final class Collector {
         }
     }
 
-    /** Forgets the content without the usual grace, unless it is held, a document refers to it, or collection is paused. */
+    /** Forgets the content without the usual grace, unless a document refers to it. That waits while it is held or collection is paused. */
     void discard(AttachmentId id) {
+        discarded.remove(id);
         BlobTable.Head head = inventory.table.head(id);
-        if (head != null && !isHeld(id) && pauses == 0) {
+        if (head == null || isReferenced(id)) {
+            return;
+        }
+        if (!isHeld(id) && pauses == 0) {
             forget(new Candidate(id, head, false), !head.isFile());
+        } else if (!unattached.contains(id)) {
+            discarded.add(id);
         }
     }
 
-    /** The content was added again, so a document gets the whole grace period to refer to it. */
-    void restartGrace(AttachmentId id) {
+    /** Called when a holder has released the content. */
+    void retryDiscard(AttachmentId id) {
+        if (discarded.contains(id)) {
+            discard(id);
+        }
+    }
+
+    /** Whether only a holder keeps the content from being forgotten. */
+    boolean isDiscarded(AttachmentId id) {
+        return discarded.contains(id) && !isReferenced(id);
+    }
+
+    private boolean isReferenced(AttachmentId id) {
+        try (Published now = published.get()) {
+            return now.isReferenced(id);
+        }
+    }
+
+    /**
+     * Discards the contents that no document refers to, a page of rows at a time.
+     *
+     * @param last the content before them; null to start with the first
+     */
+    void discardUnreferenced(@Nullable AttachmentId last, Consumer<@Nullable Throwable> done) {
+        List<BlobTable.Entry> page = new ArrayList<>();
+        Runnable read =
+                () -> page.addAll(inventory.table.heads(last, ChannelThreshold.ATTACHMENT_SCAN_ROWS.intValue()));
+        inventory.env.offload().run(read, failure -> {
+            if (failure != null || page.isEmpty()) {
+                done.accept(failure);
+            } else {
+                page.forEach(entry -> discardUnlessUnattached(entry.id()));
+                afterDeletions(() -> discardUnreferenced(page.getLast().id(), done));
+            }
+        });
+    }
+
+    private void discardUnlessUnattached(AttachmentId id) {
+        if (isReferenced(id)) {
+            onReferenced(id); // a commit does not list all of its new references
+        } else if (!unattached.contains(id)) {
+            discard(id);
+        }
+    }
+
+    /** The content was added, perhaps again, so a document gets the whole grace period to refer to it. */
+    void onAdded(AttachmentId id) {
         unneededSinceMs.remove(id);
+        discarded.remove(id);
+        if (isStarted) {
+            unattached.add(id);
+        }
+    }
+
+    void onReferenced(AttachmentId id) {
+        unattached.remove(id);
+    }
+
+    boolean isUnattached(AttachmentId id) {
+        return unattached.contains(id);
     }
 
     private boolean isHeld(AttachmentId id) {
@@ -182,6 +258,7 @@ final class Collector {
             LOG.warn("The content of the attachment {} cannot be deleted: {}", id, failure.getMessage());
         }
         unneededSinceMs.remove(id);
+        unattached.remove(id);
         List<Runnable> waiting = leaving.remove(id);
         if (waiting != null) {
             waiting.forEach(Runnable::run);

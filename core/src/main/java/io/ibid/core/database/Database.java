@@ -6,6 +6,7 @@ import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.requests.Requests;
 import io.ibid.core.env.Env;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.live.LiveQueries;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
@@ -111,7 +112,7 @@ public final class Database {
                         config.sync().isServer(), sync, () -> presence().graph()));
         publisher.listen(attachments::onCommit);
         publisher.listen(commit -> ForbiddenRemains.eraseAfter(
-                commit, sync.access().login().grant().permissions(), env.durable()));
+                commit, sync.access().login().grant().permissions(), env.durable(), attachments));
         sync.status().undelivered().add(new ContentWork(sync, attachments, contents));
         store.register(attachments.missing());
         this.presence = new Presence(
@@ -259,23 +260,19 @@ public final class Database {
      * Loop. Applies this peer's own login, before sync starts and after each new one; {@link Login#NONE} is a logout. Sessions restart if the
      * user or the permissions have changed. The former user's undelivered work is hidden, and documents that may no longer be read are evicted.
      *
-     * @param done runs on the loop once statements see the result
+     * @param applied runs on the loop once statements see only what the login may see
+     * @param failed is called before that whenever the storage rejects the change. It is retried, and a later login may take over both calls
      */
-    public void setLogin(Login login, Runnable done) {
+    public void setLogin(Login login, Runnable applied, Consumer<IbidException> failed) {
         sync.setLogin(login);
         presence.setLogin(login);
         chooser.setLogin(login.grant());
-        logins.apply(login, done);
+        logins.apply(login, new LoginChanges.Caller(applied, failed));
     }
 
-    /** Loop. As {@link #setLogin(Login, Runnable)}, without waiting for the result. */
+    /** Loop. As {@link #setLogin(Login, Runnable, Consumer)}, without waiting for the result. A failure is logged. */
     public void setLogin(Login login) {
-        setLogin(login, () -> {});
-    }
-
-    /** Loop. Whether the storage has rejected a step of a login, so that the store may still show what the login hides. */
-    public boolean isRetryingLogin() {
-        return logins.isRetrying();
+        setLogin(login, () -> {}, failure -> {});
     }
 
     /** Loop. Allows links to discovered peers only within this group, and announces it. */

@@ -1,9 +1,11 @@
 package io.ibid.core.database;
 
+import io.ibid.core.attachment.Attachments;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.RetainedKeys;
@@ -12,7 +14,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Has the storage erase evicted documents that this device's login may not read, so that their text leaves its files. Stateless. */
+/** Erases evicted documents that this device's login may not read from the files, and deletes the contents of such copies. Stateless. */
 final class ForbiddenRemains {
     /** The tables besides the documents' own that may have held their values. */
     private static final List<Byte> TABLES = List.of(Keys.INDEX_ENTRIES, RetainedKeys.TABLE, Keys.EVICTED, Keys.PARTS);
@@ -20,18 +22,19 @@ final class ForbiddenRemains {
     private ForbiddenRemains() {}
 
     /** The release of a retained copy counts as an eviction too. */
-    static void eraseAfter(Commit commit, Permissions login, Storage storage) {
+    static void eraseAfter(Commit commit, Permissions login, Storage storage, Attachments attachments) {
         if (!commit.evicts() || commit.collections().stream().allMatch(login::mayReadAll)) {
             return;
         }
         SortedSet<String> collections = new TreeSet<>();
+        RetainedDocuments retained = commit.before().retained();
         for (Touch touch : commit.touched()) {
             DocumentKey key = touch.key();
             if (touch.evicted()
-                    && !collections.contains(key.collection())
                     && DocumentKey.isUserCollection(key.collection())
                     && !login.mayRead(key.collection(), key.id())) {
                 collections.add(key.collection());
+                RetainedDocuments.references(retained.copies(key)).forEach(attachments::discard);
             }
         }
         if (!collections.isEmpty()) {

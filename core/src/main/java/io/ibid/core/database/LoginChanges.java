@@ -4,6 +4,7 @@ import io.ibid.core.auth.Login;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -22,7 +23,10 @@ import org.slf4j.Logger;
 
 /**
  * Applies this peer's logins and logouts to its store, one after another, by the steps of {@link LoginDecision}. While the store still shows
- * the former user's work, no session is admitted, since it would send that work under the new user's rights. Loop only.
+ * the former user's work, no session is admitted, since it would send that work under the new user's rights.
+ *
+ * <p>A login takes effect when the store shows nothing that it may not see. If the storage rejects a step before that, the caller gets the
+ * failure, and the login takes effect with a later retry. Loop only.
  */
 final class LoginChanges {
     private static final Logger log = Logs.of(LoginChanges.class);
@@ -38,11 +42,17 @@ final class LoginChanges {
     /** The first one is being applied. A renewal adds none. */
     private final ArrayDeque<Queued> queue = new ArrayDeque<>();
 
-    /** Who waits for the queue to be empty. */
-    private final List<Runnable> waiting = new ArrayList<>();
+    /** The callers whose logins have not taken effect yet. */
+    private final List<Caller> waiting = new ArrayList<>();
+
+    /** Set while the first login waits for its retry. */
+    private Timers.@Nullable Timer retryTimer;
 
     private @Nullable Rights newest;
     private boolean hasWarned;
+
+    /** See {@link Database#setLogin(Login, Runnable, Consumer)}. */
+    record Caller(Runnable applied, Consumer<IbidException> failed) {}
 
     /** @param userId null for a logout */
     private record Rights(@Nullable String userId, Permissions permissions) {}
@@ -59,35 +69,26 @@ final class LoginChanges {
         this.deliveries = database.sync().deliveries();
         this.isServer = config.sync().isServer();
         this.evictsForbidden = !config.ablation().has(Ablation.Switch.NOREVOKE);
+        database.writer().whenRecovered(this::retryNow);
     }
 
-    /** @param done runs when the store agrees with the login, or when that has failed and will be retried */
-    void apply(Login login, Runnable done) {
+    void apply(Login login, Caller caller) {
         // A regional server holds the work of its devices, under whatever name it logs in.
         String userId = isServer ? "" : login.grant().userId();
         Rights rights = new Rights(
                 login.equals(Login.NONE) ? null : userId, login.grant().permissions());
-        waiting.add(done);
+        waiting.add(caller);
         if (!rights.equals(newest) && !login.grant().isServer()) {
             newest = rights;
             enqueue(rights);
-        } else if (queue.isEmpty() || hasWarned) {
+        } else if (queue.isEmpty()) {
             releaseWaiting();
         }
-    }
-
-    boolean isRetrying() {
-        return hasWarned;
-    }
-
-    private long lastCommit() {
-        try (Published now = database.published()) {
-            return Math.max(now.commitId(), database.writer().lastCommit());
-        }
+        retryNow();
     }
 
     private void enqueue(Rights rights) {
-        queue.add(new Queued(rights, isRetrying() ? lastCommit() : Long.MAX_VALUE));
+        queue.add(new Queued(rights, Long.MAX_VALUE));
         updateAdmission();
         if (queue.size() == 1) {
             startNext();
@@ -134,7 +135,6 @@ final class LoginChanges {
 
     private void sweep(Rights rights, LoginDecision login, LoginDecision.Sweep sweep) {
         submit(sweep::step, decided -> {
-            sweep.attachments().forEach(database.attachments()::discard);
             if (!sweep.isAtEnd() && !isSuperseded(rights)) {
                 sweep(rights, login, sweep);
                 return;
@@ -145,7 +145,23 @@ final class LoginChanges {
             if (sweep.hasSkipped()) {
                 repeatOnceScopesAreKnown(rights);
             }
-            restore(login.restore());
+            Runnable end = () -> submit(sweep::end, ended -> restore(login.restore()));
+            if (sweep.mayLeaveContents()) {
+                discardContents(end);
+            } else {
+                end.run();
+            }
+        });
+    }
+
+    /** The store does not know which documents these contents had, so any of them may be forbidden. */
+    private void discardContents(Runnable next) {
+        database.attachments().discardUnreferenced(failure -> {
+            if (failure == null) {
+                next.run();
+            } else {
+                retryLater(failure);
+            }
         });
     }
 
@@ -184,19 +200,24 @@ final class LoginChanges {
     private void submit(Decision step, Consumer<Decided> next) {
         database.writer().submit(step, decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
-                retry(cause);
+                retryLater(cause);
             } else {
                 next.accept(decided);
             }
         });
     }
 
-    private void retry(Throwable cause) {
-        releaseWaiting();
+    private void retryLater(Throwable cause) {
         if (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CLOSED) {
+            failWaiting(e);
             return;
         }
-        long failedAt = lastCommit();
+        long failedAt;
+        boolean isInEffect;
+        try (Published now = database.published()) {
+            failedAt = Math.max(now.commitId(), database.writer().lastCommit());
+            isInEffect = queue.stream().allMatch(queued -> hidesNothing(queued.rights, now));
+        }
         for (int i = queue.size(); i > 0; i--) {
             Queued queued = queue.remove();
             queue.add(new Queued(queued.rights, Math.min(queued.lastCommitMax, failedAt)));
@@ -207,12 +228,41 @@ final class LoginChanges {
                     "Hiding the documents that this device's login may not see failed, and will be retried: {}",
                     cause.getMessage());
         }
-        env.timers().after(RETRY_DELAY_MS, this::startNext);
+        retryTimer = env.timers().after(RETRY_DELAY_MS, this::retryNow);
+        if (isInEffect) {
+            releaseWaiting();
+        } else {
+            failWaiting(new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    "The login has not taken effect, because hiding the documents that it may not see failed: "
+                            + cause.getMessage() + ". That is retried, and the login takes effect when it succeeds",
+                    cause));
+        }
+    }
+
+    private boolean hidesNothing(Rights rights, Published now) {
+        return rights.userId() == null
+                || new LoginDecision(rights.userId(), rights.permissions(), deliveries).hidesNothing(now.image());
+    }
+
+    private void retryNow() {
+        if (retryTimer != null) {
+            retryTimer.cancel();
+            retryTimer = null;
+            startNext();
+        }
+    }
+
+    /** Only the newest caller keeps waiting, so renewals on a full disk do not pile up. */
+    private void failWaiting(IbidException failure) {
+        List<Caller> failed = List.copyOf(waiting);
+        waiting.subList(0, Math.max(0, waiting.size() - 1)).clear();
+        failed.forEach(caller -> caller.failed.accept(failure));
     }
 
     private void releaseWaiting() {
-        List<Runnable> released = List.copyOf(waiting);
+        List<Caller> released = List.copyOf(waiting);
         waiting.clear();
-        released.forEach(Runnable::run);
+        released.forEach(caller -> caller.applied.run());
     }
 }

@@ -72,8 +72,8 @@ public final class WritePath implements Writer {
     /** Whether a probe is scheduled. Loop only. */
     private boolean isProbing;
 
-    /** Loop only. */
-    private long lastCommit;
+    /** Written by the lock holder. */
+    private volatile long lastCommit;
 
     WritePath(Env env, DatabaseConfig config, Store store, CommitPipeline.Publisher publisher) {
         this.store = store;
@@ -178,6 +178,7 @@ public final class WritePath implements Writer {
     private Outcome write(Change change) {
         try {
             @Nullable Commit commit = store.write(change);
+            lastCommit = store.head().commitId();
             if (change instanceof Change.Indexing
                     || change instanceof Change.Feeds
                     || change instanceof Change.Renewal
@@ -189,6 +190,9 @@ public final class WritePath implements Writer {
                     : new Outcome.Committed(commit);
         } catch (RuntimeException | Error e) {
             readOnly.enter(e);
+            if (store.hasUnfinishedWrite() && change.makesCommit()) {
+                lastCommit = store.head().commitId() + 1;
+            }
             return failed(
                     store.hasUnfinishedWrite() && ReadOnlyMode.mayRecoverFrom(e) ? ReadOnlyMode.unconfirmed(e) : e);
         }
@@ -201,10 +205,7 @@ public final class WritePath implements Writer {
     /** Loop, in the order of the writes. Calls {@code done} once the outcome is durable and published. */
     private void settle(Outcome outcome, Consumer<Decided> done) {
         switch (outcome) {
-            case Outcome.Committed(Commit commit) -> {
-                lastCommit = commit.id();
-                pipeline.written(commit, done);
-            }
+            case Outcome.Committed(Commit commit) -> pipeline.written(commit, done);
             case Outcome.NoCommit(long headCommit, boolean wroteBatch) -> {
                 if (ablation.has(Ablation.Switch.SAMEACK)) {
                     done.accept(new Decided.NothingToDo(headCommit));
@@ -226,7 +227,7 @@ public final class WritePath implements Writer {
                 ReadOnlyMode.mayRecoverFrom(cause) ? new IllegalStateException(cause.getMessage(), cause) : cause);
     }
 
-    /** Loop. The last commit whose write has ended, even if it is not durable yet; 0 before the first one since opening. */
+    /** Any thread. The last commit that is decided, even if it is not durable or only a recovery will finish it; 0 before the first write. */
     long lastCommit() {
         return lastCommit;
     }

@@ -45,19 +45,26 @@ final class KeptLogins {
 
     synchronized void put(String server, Login login) {
         read();
-        byServer.put(server, login);
+        Login former = byServer.put(server, login);
         write();
+        if (former != null && !former.userId().equals(login.userId())) {
+            deleteIfOutdated();
+        }
     }
 
     synchronized void remove(String server) {
         read();
-        if (byServer.remove(server) == null) {
-            return;
+        if (byServer.remove(server) != null) {
+            write();
+            deleteIfOutdated();
         }
-        write();
+    }
+
+    /** A restart must not bring back a user who has left. */
+    private void deleteIfOutdated() {
         if (failedAtNs != null && store != null) {
             try {
-                store.delete(); // a restart must not undo a logout
+                store.delete();
             } catch (IOException e) {
                 log.error("Cannot delete the saved login in {}, so a restart would use it: {}", store, e.getMessage());
             }

@@ -97,6 +97,20 @@ class KeptLoginsTest {
     }
 
     @Test
+    void a_restart_does_not_bring_back_the_former_user_when_the_next_login_cannot_be_saved() throws IOException {
+        Login ofAnna = login(System.currentTimeMillis(), Login.Lifetime.of(HOUR_MS, HOUR_MS));
+        KeptLogins logins = open();
+        logins.put(SERVER, ofAnna);
+        Files.createDirectories(directory.resolve("logins.new/obstacle"));
+
+        logins.put(SERVER, ofAnna);
+        assertThat(open().get(SERVER)).isNotNull();
+
+        logins.put(SERVER, new Login("jwt", "ben", null, null, true, "", ofAnna.lifetime()));
+        assertThat(open().get(SERVER)).isNull();
+    }
+
+    @Test
     void no_clock_brings_back_a_login_that_the_server_has_rejected() {
         long nowMs = System.currentTimeMillis();
         Login ended = login(nowMs, Login.Lifetime.of(HOUR_MS, HOUR_MS)).ended();

@@ -258,6 +258,7 @@ public final class SimulatedPeer {
     public final class Process implements SimulatedNetwork.Port, Clock, Timers, Randomness {
         private boolean up = true;
         private @Nullable Grant appliedGrant;
+        private @Nullable IbidException loginFailure;
         private final MemoryStorage scratch = new MemoryStorage();
         private final Database database;
 
@@ -327,13 +328,19 @@ public final class SimulatedPeer {
                 Grant applied = grant;
                 database.setLogin(
                         new Login(weakened(applied, applied.permissions()), List.of(SimulatedAuthority.KEY)),
-                        () -> appliedGrant = applied.equals(grant) ? applied : appliedGrant);
+                        () -> appliedGrant = applied.equals(grant) ? applied : appliedGrant,
+                        failure -> loginFailure = failure);
             }
+        }
+
+        /** Why a login has last failed to take effect; null if none has. */
+        public @Nullable IbidException loginFailure() {
+            return loginFailure;
         }
 
         /** Whether the database has finished hiding and evicting what the latest login may not see. */
         public boolean hasAppliedLogin() {
-            return grant != null && grant.equals(appliedGrant) && !database.isRetryingLogin();
+            return grant != null && grant.equals(appliedGrant);
         }
 
         /** Whether the database works for the user of the latest login, perhaps still with former rights. */

@@ -209,7 +209,7 @@ public final class ShopOracle {
     public void inspect() {
         for (SimulatedPeer peer : peers.subList(1, peers.size())) {
             SimulatedPeer.Process process = peer.process();
-            if (process != null && !peer.disk().isRefusing() && process.hasAppliedLogin()) {
+            if (process != null && process.hasAppliedLogin()) {
                 requireSyncedAtServer(peer, process);
                 try (Published state = process.database().published()) {
                     requireHidden(peer.number(), state);

@@ -12,12 +12,10 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.LoginTable.ReadRules;
 import io.ibid.core.store.image.LoginTable.User;
-import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.read.ReadSettings;
-import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.threshold.StoreThreshold;
@@ -113,6 +111,15 @@ public final class LoginDecision {
         return transaction.sealAsCommit();
     }
 
+    /** Whether this login may see all that the store shows, even if none of its steps has run. */
+    public boolean hidesNothing(Image image) {
+        User former = LoginTable.present(image);
+        ReadRules rules = LoginTable.readRules(image);
+        return (former == null || former.id().equals(userId))
+                && (permissions.readsEverything()
+                        || (rules != null && rules.isSwept() && rules.rules().equals(readRules())));
+    }
+
     private SidePut rulesSince(long commit) {
         return new ReadRules(readRules(), commit, permissions.readsEverything()).put();
     }
@@ -170,11 +177,11 @@ public final class LoginDecision {
     /** Evicts the documents that the login may not read, some at each step. Read its results after a step is decided. */
     public final class Sweep {
 
-        private final SortedSet<AttachmentId> attachments = new TreeSet<>();
         private @Nullable ChangeEntry position;
         private long evicted;
         private boolean isAtEnd;
         private boolean hasSkipped;
+        private boolean mayLeaveContents;
 
         private Sweep() {}
 
@@ -193,21 +200,25 @@ public final class LoginDecision {
             return evicted;
         }
 
-        /** The attachments of the documents that the last step has evicted. */
-        public SortedSet<AttachmentId> attachments() {
-            return attachments;
+        /** Whether contents of forbidden documents may be left, also of those that were evicted before this login. */
+        public boolean mayLeaveContents() {
+            return mayLeaveContents;
         }
 
         public Change step(Head head) {
-            attachments.clear();
             ReadRules rules = Objects.requireNonNull(LoginTable.readRules(head.image()));
+            mayLeaveContents = !rules.isSwept() && rules.since() > 0;
             Transaction transaction = transaction(head);
             isAtEnd = rules.isSwept() || evictNext(head, transaction, rules.since());
-            if (isAtEnd && !hasSkipped && !rules.isSwept()) {
-                transaction.put(new ReadRules(rules.rules(), rules.since(), true).put());
-            }
-            Change change = transaction.seal();
-            return change.makesCommit() || change.sidePuts().isEmpty() ? change : head.localState(change.sidePuts());
+            return transaction.seal();
+        }
+
+        /** Records a complete sweep. The caller has deleted the contents before, so that the next login repeats that after a crash. */
+        public Change end(Head head) {
+            ReadRules rules = Objects.requireNonNull(LoginTable.readRules(head.image()));
+            return isAtEnd && !hasSkipped && !rules.isSwept()
+                    ? head.localState(List.of(new ReadRules(rules.rules(), rules.since(), true).put()))
+                    : Change.NOTHING;
         }
 
         /** Returns whether the scan has reached its end. */
@@ -227,7 +238,6 @@ public final class LoginDecision {
                     Record record = entry.evicted() || mayStay(entry, since) ? null : head.record(entry.key());
                     if (record != null && mustGo(entry, record, own)) {
                         transaction.hide(entry.key());
-                        attachments.addAll(References.of(record));
                         if (batch.isReachedBy(++evicted - evictedBefore)) {
                             break;
                         }

@@ -1,10 +1,10 @@
 package io.ibid.peer.runtime.sync;
 
-import io.ibid.core.auth.Login;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.Candidate;
 import io.ibid.core.query.SubscriptionQuery;
@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -77,11 +76,8 @@ public final class SyncControl {
     private final Set<String> dialled = new LinkedHashSet<>();
 
     private final Object publishing = new Object();
-    /** The credential that the core knows of; guarded by {@link #publishing}. */
-    private @Nullable PeerCredential published;
-
-    /** Opens when the store agrees with {@link #published}. */
-    private volatile CountDownLatch applied = new CountDownLatch(0);
+    /** The login that the core knows of; replaced under {@link #publishing}. */
+    private volatile PublishedLogin published = new PublishedLogin(null, null);
 
     private List<String> configured = List.of();
     private volatile Phase phase = Phase.STOPPED;
@@ -115,30 +111,43 @@ public final class SyncControl {
     private void publishCredential() {
         synchronized (publishing) {
             PeerCredential credential = transport.credential();
-            if (!Objects.equals(credential, published)) {
-                published = credential;
-                Login login = credential == null
-                        ? Login.NONE
-                        : new Login(credential.grant(), List.of(credential.authorityKey()), credential.attestation());
-                CountDownLatch latch = new CountDownLatch(1);
-                applied = latch;
-                loop.execute(() -> database.setLogin(login, latch::countDown));
+            if (!Objects.equals(credential, published.credential())) {
+                PublishedLogin next = new PublishedLogin(credential, published.userInEffect());
+                published = next;
+                loop.execute(() -> database.setLogin(next.login(), next::onApplied, next::onFailed));
                 lan.wakeUp();
             }
         }
     }
 
-    /** Returns once statements see only what the present login may see, or the database is closed. An interrupt ends the wait too. */
-    public void awaitLoginApplied() {
+    /**
+     * Waits until statements see only what the present login may see, or the storage has rejected that change.
+     *
+     * @return null if the login is in effect, and otherwise why it is not. It then takes effect later by itself
+     */
+    public @Nullable IbidException awaitLoginApplied() {
         publishCredential();
+        PublishedLogin login = published;
         try {
-            boolean isApplied = false;
-            while (!isApplied && phase != Phase.CLOSED) {
-                isApplied = applied.await(CLOSE_CHECK_MS, TimeUnit.MILLISECONDS);
+            while (!login.awaitOutcome(CLOSE_CHECK_MS)) {
+                if (phase == Phase.CLOSED) {
+                    return closedError.get();
+                }
             }
+            return login.failure();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+            return new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED, "The wait for the login to take effect was interrupted", e);
         }
+    }
+
+    /** The user to show as logged in, given the user of a valid login: the former user or nobody, until that login has taken effect. */
+    public @Nullable String userInEffect(String loggedIn) {
+        PublishedLogin login = published;
+        return login.isApplied() && Objects.equals(login.credential(), transport.credential())
+                ? loggedIn
+                : login.userInEffect();
     }
 
     /** Forgets the login at a server. Later writes belong to the next user. Does not wait for the write lock, which the caller may hold. */
