@@ -28,8 +28,12 @@ class EvictionRacesTest extends SessionScene {
         return messages;
     }
 
-    @Test
-    void a_subscription_brings_back_a_copy_whose_scope_closes_before_the_acknowledgement() {
+    private void setScope(SyncScope scope) {
+        Lab.process(device).database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", scope))));
+    }
+
+    /** The server gets the copy of the car "own" in a session that does not name its eviction. Returns the withheld ACK. */
+    private Withholding sendCopyOfAnEarlierEviction() {
         Withholding acks = startDeviceAndServer(true);
         insertCars(server, 1);
         lab.run(2_000);
@@ -37,11 +41,26 @@ class EvictionRacesTest extends SessionScene {
         sync.stop();
         lab.write(device, t -> Lab.insert(t, "cars", "own", "color", "red"));
         lab.write(device, t -> Lab.evict(t, "cars", "own"));
+        setScope(SyncScope.LOCAL_PEER_ONLY);
+        sync.start();
+        lab.run(2_000);
+        // This unit confirms the eviction.
+        lab.write(server, t -> Lab.insert(t, "cars", "other", "color", "blue"));
+        lab.run(2_000);
+        sync.stop();
         acks.hold(Message.Ack.class::isInstance);
+        setScope(SyncScope.ALL_PEERS);
         sync.start();
         lab.run(2_000);
         assertThat(Lab.knows(server, "cars", "own")).isTrue();
-        sync.restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", SyncScope.LOCAL_PEER_ONLY))));
+        assertThat(Lab.knows(device, "cars", "own")).isFalse();
+        return acks;
+    }
+
+    @Test
+    void a_subscription_brings_back_a_copy_whose_scope_closes_before_the_acknowledgement() {
+        Withholding acks = sendCopyOfAnEarlierEviction();
+        setScope(SyncScope.LOCAL_PEER_ONLY);
         acks.release();
         lab.run(5_000);
         assertThat(Lab.field(device, "cars", "own", "color")).isEqualTo("red");
@@ -50,24 +69,7 @@ class EvictionRacesTest extends SessionScene {
     /** The server has only the copy, so it has no merge to send back. */
     @Test
     void a_subscription_brings_back_a_copy_although_a_version_that_the_server_refuses_has_taken_its_place() {
-        Withholding acks = startDeviceAndServer(true);
-        insertCars(server, 1);
-        lab.run(2_000);
-        SyncEngine sync = Lab.process(device).database().sync();
-        sync.stop();
-        lab.write(device, t -> Lab.insert(t, "cars", "own", "color", "red"));
-        lab.write(device, t -> Lab.evict(t, "cars", "own"));
-        sync.restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", SyncScope.LOCAL_PEER_ONLY))));
-        sync.start();
-        // This unit confirms the eviction, so that the next session does not name it.
-        lab.write(server, t -> Lab.insert(t, "cars", "other", "color", "blue"));
-        lab.run(2_000);
-        sync.stop();
-        acks.hold(Message.Ack.class::isInstance);
-        sync.restrictTo(new SyncScopes(new TreeMap<>()));
-        sync.start();
-        lab.run(2_000);
-        assertThat(Lab.knows(server, "cars", "own")).isTrue();
+        Withholding acks = sendCopyOfAnEarlierEviction();
         device.jumpClock(86_400_000);
         lab.write(device, t -> Lab.insert(t, "cars", "own", "seats", 4));
         acks.release();
