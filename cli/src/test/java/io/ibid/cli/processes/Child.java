@@ -98,7 +98,8 @@ public final class Child implements AutoCloseable {
     }
 
     /** Likewise, for an application among the tests' classes, with a small heap. It may discover peers on loopback only. */
-    static Child startApp(String name, Path folder, Class<?> main, String classPath, String... arguments)
+    static Child startApp(
+            List<String> launcher, String name, Path folder, Class<?> main, String classPath, String... arguments)
             throws IOException {
         List<String> java = Launched.java("-ea", "-Xmx96m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
         String withTests = classPath + File.pathSeparator + System.getProperty("java.class.path");
@@ -106,6 +107,7 @@ public final class Child implements AutoCloseable {
         java.addAll(List.of(arguments));
         Consumer<List<String>> replace = command -> {
             command.clear();
+            command.addAll(launcher);
             command.addAll(java);
         };
         return start(name, folder, Map.of(InterfaceFilter.VARIABLE, "loopback"), replace, arguments);

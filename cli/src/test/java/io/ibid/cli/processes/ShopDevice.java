@@ -56,8 +56,13 @@ final class ShopDevice implements AutoCloseable {
 
     /** Starts the process, subscribes, and starts sync with the login that the folder has kept, if any. */
     void start() throws IOException {
+        startWith(List.of());
+    }
+
+    /** Likewise, through a command that prepares the process and then runs its arguments. */
+    void startWith(List<String> launcher) throws IOException {
         String[] arguments = {data().toString(), "https://127.0.0.1:" + relay.port(), ca.toString(), "" + lanPort};
-        processes.add(Child.startApp(name, folder, ShopApp.class, classPath, arguments));
+        processes.add(Child.startApp(launcher, name, folder, ShopApp.class, classPath, arguments));
         for (String query : subscriptions) {
             command("subscribe", Map.of("query", query));
         }
@@ -124,10 +129,13 @@ final class ShopDevice implements AutoCloseable {
     }
 
     void logIn(String next) throws IOException {
+        assertThat(tryToLogIn(next)).as("the login of %s at %s", next, name).isEmpty();
+    }
+
+    /** Returns the error, or an empty string. */
+    String tryToLogIn(String next) throws IOException {
         user = next;
-        assertThat(command("logIn", Map.of("user", next)).get("error").asText())
-                .as("the login of %s at %s", next, name)
-                .isEmpty();
+        return command("logIn", Map.of("user", next)).get("error").asText();
     }
 
     /** @param cleanup a statement, or empty for none */
