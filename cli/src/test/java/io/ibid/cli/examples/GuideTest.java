@@ -55,6 +55,18 @@ final class GuideTest {
     }
 
     @Test
+    void two_peers_with_a_shared_key_find_each_other() throws Exception {
+        read("mesh.md");
+        assertThat(run("ibid keygen ").ended()).isZero();
+        Example till = run("--data ./till ");
+        Example kitchen = run("--data ./kitchen ");
+        till.says("ready");
+        kitchen.says("ready");
+        awaitOutput("ibid status " + adminOptions(), "2 devices");
+    }
+
+    @Test
+    @Tag("long")
     void notes_and_photos_reach_only_the_own_team() throws Exception {
         read("logins.md");
         read("attachments.md");
@@ -86,35 +98,43 @@ final class GuideTest {
                 Example eve = run("TeamNotes.java eve")) {
             ann.type("buy milk");
             ann.says("buy milk");
-            awaitOnServer("buy milk");
+            awaitOutput(dql("SELECT * FROM notes"), "buy milk");
             bob.says("buy milk");
             eve.says("Logged in");
 
             // The server sends in order, so Eve would have Ann's note no later than this one.
-            statement("INSERT INTO notes DOCUMENTS ({'_id': {'team': 'blue'}, 'text': 'for Eve'})");
+            output(dql("INSERT INTO notes DOCUMENTS ({'_id': {'team': 'blue'}, 'text': 'for Eve'})"));
             eve.says("for Eve");
             assertThat(eve.output()).doesNotContain("buy milk");
         }
     }
 
-    private void awaitOnServer(String text) throws Exception {
-        String notes;
-        do {
-            notes = statement("SELECT * FROM notes");
-        } while (!notes.contains(text));
+    private String adminOptions() {
+        return "--url http://127.0.0.1:" + serverPort + " --api-key my-first-api-key";
     }
 
-    private String statement(String text) throws Exception {
-        Example dql = start(
-                "ibid dql --url http://127.0.0.1:%d --api-key my-first-api-key \"%s\"".formatted(serverPort, text));
-        assertThat(dql.ended()).as(dql.output()).isZero();
-        return dql.output();
+    private String dql(String statement) {
+        return "ibid dql " + adminOptions() + " \"" + statement + "\"";
+    }
+
+    /** Repeats the command until it prints the text, or the test times out. */
+    private void awaitOutput(String command, String text) throws Exception {
+        String printed;
+        do {
+            printed = output(command);
+        } while (!printed.contains(text));
+    }
+
+    private String output(String command) throws Exception {
+        Example process = start(command);
+        assertThat(process.ended()).as(process.output()).isZero();
+        return process.output();
     }
 
     /** Saves the page's programs, and keeps its lines for {@link #run}. */
     private void read(String page) throws IOException {
         String text = Files.readString(GUIDE.resolve(page))
-                .replaceAll("\\b4080\\b", String.valueOf(serverPort))
+                .replaceAll("\\b408[01]\\b", String.valueOf(serverPort))
                 .replaceAll("\\b4090\\b", String.valueOf(webhookPort));
         for (var program : PROGRAM.matcher(text).results().toList()) {
             Files.writeString(folder.resolve(program.group(2) + ".java"), program.group(1));
