@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +60,8 @@ public final class OwnChanges {
         if (!entry.isReceived() || delivery.answersForAllAuthors()) {
             return true;
         }
-        long commit = newestOwnCommit(record);
+        // Until a restored store's inherited commits are delivered, any event may be one of its former actors.
+        long commit = Math.max(newestOwnCommit(record), inheritedUpTo());
         return commit > 0 && !delivery.isSettled(record, commit);
     }
 
@@ -94,21 +96,11 @@ public final class OwnChanges {
     }
 
     private VersionVector ownEntries(Record record) {
-        Set<Actor> actors = allActors;
-        if (actors == null) {
-            Metadata.Identity identity = image.identity();
-            actors = Authorship.actors(
-                    identity.deviceKey(),
-                    identity.storeId().bytes(),
-                    identity.epoch() + 1,
-                    StoreThreshold.CROWDED_DOCUMENT_ACTORS.intValue());
-            allActors = actors;
-        }
         Actor author = author(record.key());
         VersionVector vv = record.vv();
         VersionVector own = VersionVector.EMPTY;
         for (int i = 0; i < vv.size(); i++) {
-            if (actors.contains(vv.actor(i)) || vv.actor(i).equals(author)) {
+            if (isOwn(vv.actor(i), author)) {
                 own = own.with(new Dot(vv.hlc(i), vv.actor(i)));
             }
         }
@@ -131,23 +123,37 @@ public final class OwnChanges {
         return newest > 0 && !delivery.isSettled(record, newest);
     }
 
-    /**
-     * The commit of this store's newest event that still has an effect on the document; 0 for none. Any event that a restored store has
-     * inherited may be its own.
-     */
+    /** The commit of this store's newest event that still has an effect on the document; 0 for none. */
     private long newestOwnCommit(Record record) {
         Document document = record.document();
         Actor author = author(record.key());
-        long inherited = inheritedUpTo();
+        VersionVector reap = document.reap();
         long newest =
-                document.reap().get(author) != 0 || document.reapCommit() <= inherited ? document.reapCommit() : 0;
+                IntStream.range(0, reap.size()).anyMatch(i -> isOwn(reap.actor(i), author)) ? document.reapCommit() : 0;
         Arrivals arrivals = document.arrivals();
         for (int i = 0; i < arrivals.size(); i++) {
-            if (arrivals.dot(i).actor().equals(author) || arrivals.commit(i) <= inherited) {
+            if (isOwn(arrivals.dot(i).actor(), author)) {
                 newest = Math.max(newest, arrivals.commit(i));
             }
         }
         return newest;
+    }
+
+    /** An eviction or a new epoch gives a document another author, and the events of the former ones are still this store's. */
+    private boolean isOwn(Actor actor, Actor author) {
+        return actor.equals(author) || allActors().contains(actor);
+    }
+
+    private Set<Actor> allActors() {
+        if (allActors == null) {
+            Metadata.Identity identity = image.identity();
+            allActors = Authorship.actors(
+                    identity.deviceKey(),
+                    identity.storeId().bytes(),
+                    identity.epoch() + 1,
+                    StoreThreshold.CROWDED_DOCUMENT_ACTORS.intValue());
+        }
+        return allActors;
     }
 
     private long inheritedUpTo() {
