@@ -2,6 +2,8 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.threshold.SyncThreshold;
@@ -9,6 +11,8 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -63,6 +67,26 @@ class AntiEntropyRacesTest extends SessionScene {
         assertThat(Lab.knows(device, "cars", "large199")).isTrue();
         assertThat(lab.labels()).contains("RECON");
         assertThat(entriesTo(device)).isLessThan(250);
+    }
+
+    @Test
+    void no_round_keeps_a_reopened_collection_from_arriving() {
+        lab = Lab.slow(10_000);
+        connect();
+        insertCars(server, 3);
+        lab.run(10_000);
+        scopeCars(SyncScope.LOCAL_PEER_ONLY);
+        insertLargeCars(200);
+        lab.run(1_000);
+        lab.sent.clear();
+        scopeCars(SyncScope.ALL_PEERS);
+        lab.run(60_000);
+        assertThat(Lab.knows(device, "cars", "large199")).isTrue();
+        assertThat(entriesTo(device)).isLessThan(250);
+    }
+
+    private void scopeCars(SyncScope scope) {
+        Lab.process(server).database().sync().restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", scope))));
     }
 
     /** The sender has never seen that token, and treats the query as new. */

@@ -372,7 +372,8 @@ public final class Receiver {
             return;
         }
         retryRefused();
-        if (!unit.hasPendingCut() && lanes.liveBytes() == 0) {
+        // A round would request staged documents again, and so could keep their lane from ever reaching its CUT.
+        if (!unit.hasPendingCut() && lanes.liveBytes() == 0 && !lanes.hasBackfill()) {
             antiEntropy.startIfDue(this::completeQueries);
         }
     }
