@@ -174,16 +174,7 @@ class SetAsideTest extends DegradationScene {
     @ValueSource(ints = {9_000, 200_000})
     void a_small_record_that_is_huge_on_the_wire_stops_only_itself(int keyLength) {
         connect();
-        Value.Struct.Builder flags = Value.Struct.builder();
-        IntStream.range(0, 2_000).forEach(i -> flags.put("f" + i, Value.of(true)));
-        Value.Struct wide = Value.Struct.builder()
-                .put("_id", Value.of("wide"))
-                .put("k".repeat(keyLength), flags.build())
-                .build();
-        lab.write(device, t -> {
-            t.insert("cars", wide, Typing.FLEXIBLE, Target.Conflict.FAIL, false);
-            assertThat(t.warnings().toString()).contains("will not sync", "16777216 bytes");
-        });
+        insertWide(keyLength);
         insert(device, "after");
         lab.run(2_000);
         assertThat(Lab.knows(server, "cars", "after")).isTrue();
@@ -195,5 +186,53 @@ class SetAsideTest extends DegradationScene {
         lab.run(2_000);
         assertNothingIsSetAside();
         assertThat(lab.labels()).doesNotContain("ERROR");
+    }
+
+    private void insertWide(int keyLength) {
+        Value.Struct.Builder flags = Value.Struct.builder();
+        IntStream.range(0, 2_000).forEach(i -> flags.put("f" + i, Value.of(true)));
+        Value.Struct wide = Value.Struct.builder()
+                .put("_id", Value.of("wide"))
+                .put("k".repeat(keyLength), flags.build())
+                .build();
+        lab.write(device, t -> {
+            t.insert("cars", wide, Typing.FLEXIBLE, Target.Conflict.FAIL, false);
+            assertThat(t.warnings().toString()).contains("will not sync", "16777216 bytes");
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void an_eviction_by_id_gives_up_a_document_only_while_it_is_too_large(boolean isShrunk) {
+        connect();
+        insertWide(9_000);
+        lab.run(2_000);
+        restartDevice(false);
+        if (isShrunk) {
+            lab.write(device, t -> Lab.delete(t, "cars", "wide"));
+            insert(device, "wide");
+        }
+        lab.write(device, t -> {
+            if (!t.giveUpRefused("cars", DocumentId.of(Value.of("wide")))) {
+                Lab.evict(t, "cars", "wide");
+            }
+        });
+        restartDevice(true);
+        lab.run(5_000);
+        assertThat(Lab.knows(server, "cars", "wide")).isEqualTo(isShrunk);
+        assertNothingIsSetAside();
+    }
+
+    @Test
+    void a_refusal_holds_back_no_commit_before_the_documents_first_change() {
+        connectGuarded(lab);
+        restartDevice(false);
+        insert(device, "sale");
+        long sale = Lab.head(device);
+        insert(device, "secret");
+        lab.write(device, t -> Lab.set(t, "cars", "secret", "x", 2));
+        Lab.process(device).database().sync().connect(server.address());
+        lab.run(2_000);
+        assertThat(synced()).isEqualTo(sale);
     }
 }

@@ -167,7 +167,8 @@ final class OutgoingSetAside {
     }
 
     private SetAsideList.Entry entry(SetAsideReason reason, Record record) {
-        return new SetAsideList.Entry(reason, Math.min(progress.acknowledged(), record.commit() - 1));
+        long unchangedUpTo = host.recentChanges().unchangedUpTo(record.key(), progress.acknowledged());
+        return new SetAsideList.Entry(reason, Math.min(unchangedUpTo, record.commit() - 1));
     }
 
     private void add(Map<DocumentKey, SetAsideList.Entry> entries, boolean isTruncated) {

@@ -1,5 +1,7 @@
 package io.ibid.core.sync.shared;
 
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Known;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
@@ -21,6 +23,7 @@ import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.SetAside;
 import io.ibid.core.sync.peer.SetAsideIndex;
 import io.ibid.core.sync.peer.SetAsideList;
+import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
@@ -315,12 +318,25 @@ public final class Deliveries implements DeliveryStatus {
             if (listed == null || !endsAt(receipt != null && receipt.isServer, key.collection())) {
                 continue;
             }
-            // A clock may have been corrected since, so a later change is not refused until the remote peer says so.
-            if (listed.reason() != SetAsideReason.CLOCK || receipt == null || record.commit() <= receipt.commit) {
+            if (stillApplies(listed.reason(), record, receipt)) {
                 return listed.reason();
             }
         }
         return null;
+    }
+
+    /** A change since the refusal may have shrunk the document, or may come from a corrected clock. */
+    private static boolean stillApplies(SetAsideReason reason, Record record, @Nullable Receipt receipt) {
+        return switch (reason) {
+            case TOO_LARGE -> isTooLarge(record);
+            case CLOCK, BOUNDS -> receipt == null || record.commit() <= receipt.commit;
+            case PERMISSION, UNKNOWN -> true;
+        };
+    }
+
+    private static boolean isTooLarge(Record record) {
+        Delta whole = record.document().extract(Known.NOTHING);
+        return EntryBounds.violation(record.key(), whole, record.sizeBytes(), true, 0) != null;
     }
 
     @Override

@@ -77,6 +77,17 @@ public final class RecentChanges {
                 : PlainFields.of(record, shapes);
     }
 
+    /** The last commit before the document's first change after this commit; the commit itself if the cache does not tell. */
+    public long unchangedUpTo(DocumentKey key, long commit) {
+        return commit < from
+                ? commit
+                : after(commit).stream()
+                        .filter(entry -> entry.key().equals(key))
+                        .mapToLong(entry -> entry.commit() - 1)
+                        .findFirst()
+                        .orElse(commit);
+    }
+
     /** A view of the entries after the commit, in the order of the index. */
     public List<ChangeEntry> after(long commit) {
         int first = entries.size();
