@@ -373,8 +373,11 @@ class ContentDeliveryTest {
     void a_content_that_has_outlived_its_document_can_be_given_up() {
         Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
         SimulatedPeer till = scene.device(Permissions.ALL);
-        leaveBehind(scene, till, scene.server, "p");
-        scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), null));
+        Content photo = leaveBehind(scene, till, scene.server, "p");
+        scene.lab.write(
+                till,
+                t -> t.giveUpContent(
+                        PHOTOS, DocumentId.of(Value.of("p")), null, photo.id().toString()));
         assertThat(undelivered(till)).isEmpty();
     }
 
@@ -468,7 +471,7 @@ class ContentDeliveryTest {
     void a_photo_goes_only_with_the_work_of_its_author_even_two_users_later() {
         Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
         SimulatedPeer till = scene.device(Permissions.ALL);
-        startUpload(scene, till, "p");
+        Content photo = startUpload(scene, till, "p");
         for (String user : List.of("b", "c")) {
             scene.logIn(till, user, Permissions.ALL);
             scene.lab.run(100);
@@ -478,7 +481,10 @@ class ContentDeliveryTest {
         scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), "c"));
         assertThat(undelivered(till)).extracting(Undelivered::userId).containsExactly("a");
 
-        scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), "a"));
+        scene.lab.write(
+                till,
+                t -> t.giveUpContent(
+                        PHOTOS, DocumentId.of(Value.of("p")), "a", photo.id().toString()));
         assertThat(undelivered(till)).isEmpty();
     }
 

@@ -86,6 +86,8 @@ class ConsoleDeviceTest {
         List.of("SELECT * FROM `orders`", "_id.shop == 'north'", HOSTILE, "free")
                 .forEach(browser::awaitText);
         assertThat(browser.find(".device-degradations").getText()).contains("notes", "<script>alert(2)", "may not");
+        assertThat(browser.find("[aria-label='Undelivered work']").getText())
+                .contains("notes", "<script>alert(2)", "change, visible", "No permission to write");
         browser.assertAccessible();
         browser.screenshot("device");
     }

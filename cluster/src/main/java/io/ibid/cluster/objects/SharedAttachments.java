@@ -52,11 +52,11 @@ final class SharedAttachments {
         this.prefix = store.prefix(topic) + "attachments/";
     }
 
-    /** @throws IbidException with the code, if this server has no object store */
-    void requireStore(ErrorCode code) {
+    /** @throws IbidException {@code validation/invalid} if this server has no object store */
+    void requireStore() {
         if (!store.isConfigured()) {
             throw new IbidException(
-                    code,
+                    ErrorCode.VALIDATION,
                     "a cluster keeps attachments of more than " + BlobTable.CONTENT_BYTES_MAX
                             + " bytes in its object store; start the servers with --object-store");
         }
@@ -68,7 +68,7 @@ final class SharedAttachments {
      * @throws IbidException {@code store/corrupt} if the file is missing, or is not the content that its name says
      */
     void upload(Blobs local, String content, long term) {
-        requireStore(ErrorCode.VALIDATION);
+        requireStore();
         SealedFiles.Output out = store.files().create(prefix + content + "/" + term + "-" + uploads.incrementAndGet());
         ContentDigest digest = new ContentDigest();
         try (Blobs.Reading file = local.open(content)) {

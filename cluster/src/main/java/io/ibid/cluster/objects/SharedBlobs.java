@@ -1,7 +1,6 @@
 package io.ibid.cluster.objects;
 
 import io.ibid.core.env.Blobs;
-import io.ibid.core.error.ErrorCode;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -22,7 +21,7 @@ final class SharedBlobs implements Blobs {
 
     @Override
     public Writing append() {
-        shared.requireStore(ErrorCode.VALIDATION);
+        shared.requireStore();
         return new UploadedWriting(local.append());
     }
 
@@ -46,7 +45,7 @@ final class SharedBlobs implements Blobs {
 
     @Override
     public Partial partial(String name) {
-        shared.requireStore(ErrorCode.STORE_BACKEND);
+        shared.requireStore();
         return new UploadedPartial(name, local.partial(name));
     }
 

@@ -16,6 +16,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -117,6 +118,11 @@ public final class Attachments implements SideChannel {
     /** Any thread. Whether this process has met a server of an earlier release, which does not confirm contents. */
     public boolean hasMetServerWithoutReceipts() {
         return fetches.handover.hasMetServerWithoutReceipts();
+    }
+
+    /** Any thread. The undelivered contents that a server has refused for their size since this process started. */
+    public Set<AttachmentId> tooLargeForServer() {
+        return fetches.handover.outgoing.tooLarge();
     }
 
     /** The number and the size of the complete contents, and the number of those that documents refer to in vain. */

@@ -44,7 +44,8 @@ final class BlobCodec {
     private static final int CONFIRMED = 2;
     private static final int ENDS_AT_PEER = 4;
 
-    private static final List<Outcome> OUTCOMES = List.of(Outcome.DECLINED, Outcome.STORED, Outcome.OBSOLETE);
+    private static final List<Outcome> OUTCOMES =
+            List.of(Outcome.DECLINED, Outcome.STORED, Outcome.OBSOLETE, Outcome.UNREFERENCED, Outcome.TOO_LARGE);
 
     private BlobCodec() {}
 

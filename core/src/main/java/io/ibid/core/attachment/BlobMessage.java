@@ -107,10 +107,16 @@ sealed interface BlobMessage {
     record Receipt(AttachmentId id, DocumentKey document, Outcome outcome) implements BlobMessage {
         /** In the order of their numbers on the wire. */
         enum Outcome {
+            /** For now, for example because the disk is full. */
             DECLINED,
+            /** The content is durable. */
             STORED,
             /** A later version of the document has dropped the token. */
-            OBSOLETE
+            OBSOLETE,
+            /** The server has no token of the content, and does not tell this login why. */
+            UNREFERENCED,
+            /** The server keeps no content of this length. */
+            TOO_LARGE
         }
     }
 

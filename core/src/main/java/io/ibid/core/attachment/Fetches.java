@@ -408,6 +408,11 @@ final class Fetches {
         writer.submit(head -> inventory.content(id) == null ? head.beside(puts) : Change.NOTHING, done);
     }
 
+    /** Reports whether all that was written so far has become durable. */
+    void awaitFsync(Consumer<Boolean> done) {
+        writer.submit(head -> Change.NOTHING, decided -> done.accept(!(decided instanceof Decided.Failed)));
+    }
+
     /** The database closes. */
     void close(IbidException cause) {
         handover.outgoing.close();

@@ -45,6 +45,7 @@ final class Handover {
 
     void onCommit(Commit commit) {
         commit.givenUpContents().forEach(custody::discardIfForbidden);
+        commit.givenUpContents().forEach(outgoing::onGivenUp);
         if (commit.origin() == null
                 && (commit.evicts() || !commit.newReferences().isEmpty())) {
             outgoing.wake();

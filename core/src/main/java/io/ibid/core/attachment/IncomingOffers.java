@@ -9,6 +9,8 @@ import io.ibid.core.attachment.BlobMessage.Receipt;
 import io.ibid.core.attachment.BlobMessage.Receipt.Outcome;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.CoalescingTimer;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.read.Published;
@@ -19,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -110,7 +113,10 @@ final class IncomingOffers {
                         : accept(peer, offer, null);
             }
         }
-        if (destinations.isServer() || offer.ttl() == 0 || !offer.isConfirmed() || !link.mayWrite(document)) {
+        if (destinations.isServer()) {
+            return offer.isDue() ? Outcome.UNREFERENCED : Outcome.DECLINED;
+        }
+        if (offer.ttl() == 0 || !offer.isConfirmed() || !link.mayWrite(document)) {
             return Outcome.DECLINED;
         }
         for (AttachmentPeer next : routes.towardServer(document, true)) {
@@ -189,12 +195,15 @@ final class IncomingOffers {
         return true;
     }
 
-    /** The sender may forget the document after the receipt, so this is its last chance to vouch for the token. */
+    /** A content is readable here before its fsync, so STORED waits for that. It is also the sender's last chance to vouch for the token. */
     private void answer(AttachmentPeer peer, Offer offer, Outcome outcome) {
-        if (outcome == Outcome.STORED && offer.isConfirmed()) {
-            fetches.sharing.recordConfirmation(
-                    new Reference(offer.id(), offer.document()),
-                    isDurable -> send(peer, offer, isDurable ? outcome : Outcome.DECLINED));
+        if (outcome == Outcome.STORED) {
+            Consumer<Boolean> reply = isDurable -> send(peer, offer, isDurable ? outcome : Outcome.DECLINED);
+            if (offer.isConfirmed()) {
+                fetches.sharing.recordConfirmation(new Reference(offer.id(), offer.document()), reply);
+            } else {
+                fetches.awaitFsync(reply);
+            }
         } else {
             send(peer, offer, outcome);
         }
@@ -278,7 +287,8 @@ final class IncomingOffers {
         /** The fetch has logged the cause, such as a full disk. */
         @Override
         public void failed(Throwable cause) {
-            finish(this, Outcome.DECLINED);
+            boolean isTooLarge = cause.getCause() instanceof IbidException e && e.code() == ErrorCode.VALIDATION;
+            finish(this, isTooLarge ? Outcome.TOO_LARGE : Outcome.DECLINED);
         }
     }
 }

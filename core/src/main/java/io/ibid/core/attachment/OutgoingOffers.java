@@ -1,10 +1,13 @@
 package io.ibid.core.attachment;
 
+import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_LISTED_ROWS;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_OFFERS_IN_FLIGHT;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_PEER_WANTS;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_SCAN_ROWS;
 
 import io.ibid.core.attachment.BlobMessage.Receipt;
+import io.ibid.core.attachment.BlobMessage.Receipt.Outcome;
+import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
@@ -12,14 +15,18 @@ import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.image.UndeliveredContents.Entry;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Offers this store's undelivered contents, a few at a time and the oldest first, until a receipt says that they have arrived. The remote
@@ -31,6 +38,8 @@ import org.jspecify.annotations.Nullable;
  * <p>An earlier release sends no receipts. It gets a WANT in place of an offer, and its HAVE of the whole content serves as the receipt.
  */
 final class OutgoingOffers {
+    private static final Logger log = Logs.of(OutgoingOffers.class);
+
     private static final long PAUSE_MS_MIN = 50;
     private static final long PAUSE_MS_MAX = 10_000;
 
@@ -49,6 +58,9 @@ final class OutgoingOffers {
     /** The contents that a remote peer has stopped fetching, so that it probably has them. */
     private final SequencedMap<AttachmentId, AttachmentPeer> dropped = new LinkedHashMap<>();
 
+    /** The contents that a server has refused for their size. They are still offered, since the server may get an object store. */
+    private final Set<AttachmentId> tooLarge = new ConcurrentSkipListSet<>();
+
     private @Nullable Entry position;
 
     /** The entries that this round has read. */
@@ -63,7 +75,7 @@ final class OutgoingOffers {
 
     private sealed interface Pending {}
 
-    private record Offered(Entry entry, AttachmentPeer peer, boolean isDue) implements Pending {}
+    private record Offered(Entry entry, AttachmentPeer peer) implements Pending {}
 
     private record Releasing() implements Pending {}
 
@@ -128,7 +140,7 @@ final class OutgoingOffers {
     void on(AttachmentPeer peer, Receipt receipt) {
         if (pending.get(new Reference(receipt.id(), receipt.document())) instanceof Offered offered
                 && offered.peer == peer) {
-            answered(offered, receipt.outcome() != Receipt.Outcome.DECLINED);
+            answered(offered, receipt.outcome());
         }
     }
 
@@ -138,25 +150,22 @@ final class OutgoingOffers {
             if (each instanceof Offered offered
                     && offered.peer == peer
                     && offered.entry.id().equals(id)) {
-                answered(offered, isWhole);
+                answered(offered, isWhole ? Outcome.STORED : Outcome.DECLINED);
             }
         }
     }
 
-    private void answered(Offered offered, boolean isDone) {
-        if (isDone) {
-            release(offered.entry);
+    private void answered(Offered offered, Outcome outcome) {
+        Entry entry = offered.entry;
+        if (outcome == Outcome.STORED || outcome == Outcome.OBSOLETE) {
+            release(entry);
             return;
         }
-        Entry entry = offered.entry;
         pending.remove(entry.reference());
-        if (offered.isDue
-                && entry.commit() > 0
-                && offered.peer.link().sendsReceipts()
-                && routes.isServer(offered.peer.link())
-                && !destinations.mayWrite(entry.document())) {
-            // The server has no token for it, and does not tell this login why.
+        if (outcome == Outcome.UNREFERENCED && entry.commit() > 0) {
             custody.stopWaiting(entry, this::proceed);
+        } else if (outcome == Outcome.TOO_LARGE) {
+            noteTooLarge(entry);
         }
         if (ATTACHMENT_OFFERS_IN_FLIGHT.isReachedBy(++declinedSincePause) && pause == null) {
             pause();
@@ -164,7 +173,28 @@ final class OutgoingOffers {
         proceed();
     }
 
+    private void noteTooLarge(Entry entry) {
+        if (!ATTACHMENT_LISTED_ROWS.isReachedBy(tooLarge.size()) && tooLarge.add(entry.id())) {
+            log.warn(
+                    "The server cannot keep the attachment {} of document {} in {} because of its size, so its commit does not count as"
+                            + " synced. A cluster needs --object-store for it; or give it up with DELETE FROM system:undelivered",
+                    entry.id(),
+                    entry.document().id(),
+                    entry.document().collection());
+        }
+    }
+
+    /** Any thread. A view. */
+    Set<AttachmentId> tooLarge() {
+        return Collections.unmodifiableSet(tooLarge);
+    }
+
+    void onGivenUp(Reference token) {
+        tooLarge.remove(token.id());
+    }
+
     private void release(Entry entry) {
+        tooLarge.remove(entry.id());
         pending.put(entry.reference(), new Releasing());
         custody.release(entry, () -> {
             pending.remove(entry.reference());
@@ -272,7 +302,7 @@ final class OutgoingOffers {
             release(entry); // a salvage has dropped the damaged content
             return;
         }
-        pending.put(entry.reference(), new Offered(entry, peer, isDue));
+        pending.put(entry.reference(), new Offered(entry, peer));
         if (peer.link().sendsReceipts()) {
             peer.send(new BlobMessage.Offer(
                     entry.id(),

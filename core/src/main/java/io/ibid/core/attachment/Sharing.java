@@ -219,7 +219,7 @@ final class Sharing {
         recordConfirmation(new Reference(id, vouch.document()), isDurable -> {});
     }
 
-    /** Confirms a reference, and reports whether that is durable. */
+    /** Confirms a reference, and reports whether that and all earlier writes are durable. */
     void recordConfirmation(Reference reference, Consumer<Boolean> done) {
         AttachmentId id = reference.id();
         boolean isMarked;
@@ -227,7 +227,7 @@ final class Sharing {
             isMarked = ReferenceTrust.isUnconfirmed(now.image(), id, reference.document());
         }
         if (!isMarked) {
-            done.accept(true);
+            fetches.awaitFsync(done);
             return;
         }
         confirming.add(reference);

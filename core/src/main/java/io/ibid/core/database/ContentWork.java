@@ -50,21 +50,31 @@ final class ContentWork implements UndeliveredSource {
         return ChannelThreshold.ATTACHMENT_LISTED_ROWS.isReachedBy(work.size());
     }
 
-    /** A content waits for the reason for which its document does. */
     private Undelivered describe(Published now, Entry entry) {
-        Record record = now.recordOrRetained(entry.document());
-        String reason = isInCopyOfOtherUser(now, entry)
-                ? Undelivered.OTHER_USER
-                : record == null ? null : sync.deliveries().refusal(record);
         BlobTable.Head head = table.head(entry.id());
         return new Undelivered(
                 Undelivered.Kind.CONTENT,
                 entry.document(),
                 entry.id(),
                 !References.of(now.record(entry.document())).contains(entry.id()),
-                Objects.requireNonNullElse(reason, Undelivered.WAITING),
+                reason(now, entry),
                 entry.author().isEmpty() ? null : entry.author(),
                 head == null ? 0 : head.length());
+    }
+
+    /** A content whose token is undelivered too waits for the reason for which its document does. */
+    private String reason(Published now, Entry entry) {
+        if (isInCopyOfOtherUser(now, entry)) {
+            return Undelivered.OTHER_USER;
+        }
+        if (attachments.tooLargeForServer().contains(entry.id())) {
+            return Undelivered.CONTENT_TOO_BIG;
+        }
+        Record record = now.recordOrRetained(entry.document());
+        String refusal = record != null && sync.deliveries().awaitsToken(record, entry)
+                ? sync.deliveries().refusal(record)
+                : null;
+        return Objects.requireNonNullElse(refusal, Undelivered.WAITING);
     }
 
     private static boolean isInCopyOfOtherUser(Published now, Entry entry) {

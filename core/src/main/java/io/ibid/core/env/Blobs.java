@@ -22,7 +22,10 @@ public interface Blobs {
     /** Removes the file of this name, finished or partial. No effect when there is none. */
     void delete(String name);
 
-    /** The file that is being put together under this name, created when there is none. What was synced outlives the process. */
+    /**
+     * The file that is being put together under this name, created when there is none. What was synced outlives the process. Fails with
+     * {@code validation/invalid} if no files can be kept here at all.
+     */
     Partial partial(String name);
 
     /** Deletes every other file, those of an earlier process that were under construction too. */

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param content the attachment, if the kind is {@link Kind#CONTENT}
  * @param isHidden whether statements cannot see the work
- * @param reason {@link #WAITING}, {@link #OTHER_USER}, or the label of the reason for which a remote peer has refused it
+ * @param reason {@link #WAITING}, {@link #OTHER_USER}, {@link #CONTENT_TOO_BIG}, or the label of the reason for which a remote peer has refused it
  * @param userId the login of its author; null if there was none
  */
 public record Undelivered(
@@ -25,6 +25,9 @@ public record Undelivered(
 
     /** Another user has left it on this device. */
     public static final String OTHER_USER = "otherUser";
+
+    /** The server keeps no content of this size: it is a cluster without an object store. */
+    public static final String CONTENT_TOO_BIG = "attachmentTooBig";
 
     /** What is to be delivered. */
     public enum Kind {

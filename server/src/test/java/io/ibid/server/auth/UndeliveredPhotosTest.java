@@ -90,6 +90,19 @@ class UndeliveredPhotosTest {
     }
 
     @Test
+    void deleting_the_row_of_a_content_gives_up_nothing_else() throws IOException {
+        try (FakeProvider provider = new FakeProvider();
+                RealServer server = ShopFixture.server(folder, provider);
+                Ditto till = ShopFixture.till(folder, url(server))) {
+            insertOrders(till);
+            rows(till, "DELETE FROM system:undelivered WHERE kind = 'content' AND bytes > 100000");
+            assertThat(rows(till, "SELECT * FROM orders")).hasSize(LENGTHS.size());
+            assertThat(rows(till, "SELECT bytes FROM system:undelivered WHERE kind = 'content'"))
+                    .containsExactly("{\"bytes\":20000}");
+        }
+    }
+
+    @Test
     void an_evict_without_retention_discards_the_photos_and_the_server_names_those_that_it_lacks() throws IOException {
         try (FakeProvider provider = new FakeProvider();
                 RealServer server = ShopFixture.server(folder, provider);

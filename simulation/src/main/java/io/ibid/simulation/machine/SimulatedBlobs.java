@@ -18,10 +18,16 @@ public final class SimulatedBlobs implements Blobs {
     private final SortedMap<String, byte[]> finished = new TreeMap<>();
     private final SortedMap<String, PartialFile> partials = new TreeMap<>();
     private boolean full;
+    private boolean keepsFiles = true;
 
     /** From now on nothing more can be written, or it can again. */
     public void fill(boolean isFull) {
         full = isFull;
+    }
+
+    /** With false, no content is fetched into a file, as in a cluster without an object store. */
+    public void keepFiles(boolean keeps) {
+        keepsFiles = keeps;
     }
 
     public SortedSet<String> names() {
@@ -109,6 +115,9 @@ public final class SimulatedBlobs implements Blobs {
 
     @Override
     public Partial partial(String name) {
+        if (!keepsFiles) {
+            throw new IbidException(ErrorCode.VALIDATION, "this server keeps no files");
+        }
         return partials.computeIfAbsent(name, PartialFile::new);
     }
 

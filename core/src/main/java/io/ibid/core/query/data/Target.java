@@ -47,13 +47,18 @@ public interface Target {
     boolean evict(String collection, DocumentId id);
 
     /**
-     * Discards a user's undelivered changes of a document, visible or hidden. Those of the present user go with the whole document, which a
-     * subscription then brings back.
+     * Discards a user's undelivered changes of a document, visible or hidden, and the contents whose tokens they have added. Those of the
+     * present user go with the whole document, which a subscription then brings back.
      *
      * @param userId null for the present user
      * @return false when there is nothing of that user and document
      */
     default boolean giveUp(String collection, DocumentId id, @Nullable String userId) {
+        return false;
+    }
+
+    /** Stops delivering one content of a user's document, and leaves the document as it is. False when it is not undelivered. */
+    default boolean giveUpContent(String collection, DocumentId id, @Nullable String userId, String attachmentId) {
         return false;
     }
 

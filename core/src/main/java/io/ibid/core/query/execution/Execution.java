@@ -315,11 +315,14 @@ public final class Execution {
             return system.delete(collection, row.documentId());
         }
         Value.Struct work = row.document();
-        return work.get("collection") instanceof Value.Text(String name)
-                && target.giveUp(
-                        name,
-                        DocumentId.of(work.get("document_id")),
-                        work.get("user_id") instanceof Value.Text(String user) ? user : null);
+        if (!(work.get("collection") instanceof Value.Text(String name))) {
+            return false;
+        }
+        DocumentId id = DocumentId.of(work.get("document_id"));
+        String user = work.get("user_id") instanceof Value.Text(String text) ? text : null;
+        return work.get("attachment_id") instanceof Value.Text(String content)
+                ? target.giveUpContent(name, id, user, content)
+                : target.giveUp(name, id, user);
     }
 
     private Row current() {

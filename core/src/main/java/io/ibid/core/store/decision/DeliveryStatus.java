@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +69,11 @@ public interface DeliveryStatus {
 
     /** Whether a remote peer at which delivery ends has a stored document's changes up to a commit. */
     boolean isSettled(Record record, long commit);
+
+    /** Whether a content's token belongs to the undelivered changes of its document. One that was relayed, or delivered before them, does not. */
+    default boolean awaitsToken(Record record, UndeliveredContents.Entry content) {
+        return content.commit() == 0 ? !content.author().isEmpty() : !isSettled(record, content.commit());
+    }
 
     /** Whether a change of the collection is delivered once this store has it: a server, or any peer where the change goes to no server. */
     boolean endsAt(StoreId remote, String collection);

@@ -167,12 +167,15 @@ final class Retainer {
         return retention.delivery().isRefusedForGood(Objects.requireNonNull(newest(pending)), isPermitted);
     }
 
-    /** Whether a content's token belongs to the refused changes. One that was relayed, or delivered before them, does not. */
-    boolean isRefused(Pending pending, UndeliveredContents.Entry content) {
-        Record newest = Objects.requireNonNull(newest(pending));
-        return content.commit() == 0
-                ? !content.author().isEmpty()
-                : !retention.delivery().isSettled(newest, content.commit());
+    /** Accepts the contents whose tokens belong to a user's undelivered changes of the document. */
+    Predicate<UndeliveredContents.Entry> addedByChanges(Pending pending, int user) {
+        if (user == presentUser()) {
+            Record newest = newest(pending);
+            return content -> newest != null && retention.delivery().awaitsToken(newest, content);
+        }
+        // Acknowledgements pass the commits of other users, so only the suspension tells where their changes begin.
+        Suspension suspension = user < 0 ? null : stored.suspension(user, pending.key);
+        return content -> suspension != null && content.commit() > suspension.after();
     }
 
     private @Nullable Record newest(Pending pending) {

@@ -313,31 +313,39 @@ public final class Transaction implements Target {
         return !pending.isChanged()
                 && pending.evicted() == null
                 && retainer.isRefusedForGood(pending)
-                && giveUp(pending.key, null, content -> retainer.isRefused(pending, content));
+                && giveUp(collection, id, null);
     }
 
     @Override
     public boolean giveUp(String collection, DocumentId id, @Nullable String userId) {
-        return giveUp(new DocumentKey(collection, id), userId, any -> true);
-    }
-
-    /** @param isMeant which of the user's undelivered contents go too */
-    private boolean giveUp(DocumentKey key, @Nullable String userId, Predicate<UndeliveredContents.Entry> isMeant) {
+        DocumentKey key = new DocumentKey(collection, id);
+        Pending pending = load(key);
         int user = retainer.user(userId);
         boolean hadCopy = retainer.giveUp(key, user);
-        List<SidePut> contents =
-                retainer.contentRemovals(key, user, isMeant.and(content -> retainer.isOf(userId, content)));
-        sidePuts.addAll(contents);
+        boolean hadContents = giveUpContents(key, userId, retainer.addedByChanges(pending, user));
         if (user != retainer.presentUser()) {
-            return hadCopy || !contents.isEmpty();
+            return hadCopy || hadContents;
         }
-        Pending pending = load(key);
         if (!hadCopy && pending.base == null && pending.encoded() == null && pending.evicted() == null) {
-            return !contents.isEmpty();
+            return hadContents;
         }
         sidePuts.add(Suspension.removal(image, user, key));
         evictWithoutTrace(pending, null);
         return true;
+    }
+
+    @Override
+    public boolean giveUpContent(String collection, DocumentId id, @Nullable String userId, String attachmentId) {
+        return giveUpContents(
+                new DocumentKey(collection, id),
+                userId,
+                entry -> entry.id().toString().equals(attachmentId));
+    }
+
+    private boolean giveUpContents(
+            DocumentKey key, @Nullable String userId, Predicate<UndeliveredContents.Entry> isMeant) {
+        return sidePuts.addAll(retainer.contentRemovals(
+                key, retainer.user(userId), isMeant.and(content -> retainer.isOf(userId, content))));
     }
 
     /** Evicts a stored document or tombstone because of a login. Its undelivered changes stay as a suspended copy. */

@@ -9,18 +9,21 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Names the undelivered work that no statement shows and that needs more than a connection: it was refused, or is another user's. */
+/** Names the undelivered work that needs more than a connection and that no other check shows: hidden work, and refused contents. */
 final class UndeliveredCheck {
     private UndeliveredCheck() {}
 
     static List<Finding> findings(Database database, Published snapshot) {
         // Nothing is hidden then, and listing the visible work may take a scan of all documents.
-        if (snapshot.retained().count() == 0 && LoginTable.presentSince(snapshot.image()) == 0) {
+        if (snapshot.retained().count() == 0
+                && LoginTable.presentSince(snapshot.image()) == 0
+                && database.attachments().tooLargeForServer().isEmpty()) {
             return List.of();
         }
         SortedMap<String, List<Undelivered>> byCollection = new TreeMap<>();
         for (Undelivered work : database.sync().status().undelivered().list(snapshot)) {
-            if (work.isHidden() && !work.reason().equals(Undelivered.WAITING)) {
+            if (work.reason().equals(Undelivered.CONTENT_TOO_BIG)
+                    || (work.isHidden() && !work.reason().equals(Undelivered.WAITING))) {
                 byCollection
                         .computeIfAbsent(work.document().collection(), first -> new ArrayList<>())
                         .add(work);
@@ -33,13 +36,17 @@ final class UndeliveredCheck {
         Undelivered first = stuck.getFirst();
         String collection = first.document().collection();
         long others = stuck.stream().map(Undelivered::document).distinct().count() - 1;
-        String why = first.reason().equals(Undelivered.OTHER_USER)
-                ? "was left by "
-                        + (first.userId() == null ? "another user" : "the user " + Sentences.quoted(first.userId()))
-                : "was refused (" + first.reason() + ")";
+        String why = switch (first.reason()) {
+            case Undelivered.OTHER_USER ->
+                "was left by "
+                        + (first.userId() == null ? "another user" : "the user " + Sentences.quoted(first.userId()));
+            case Undelivered.CONTENT_TOO_BIG -> "is too large for a cluster without --object-store";
+            default -> "was refused (" + first.reason() + ")";
+        };
+        String what = first.reason().equals(Undelivered.CONTENT_TOO_BIG) ? "An attachment of" : "Hidden work on";
         return new Finding(
                         Cause.UNDELIVERED_WORK,
-                        "Hidden work on document " + first.document().id() + " of " + Sentences.quoted(collection) + " "
+                        what + " document " + first.document().id() + " of " + Sentences.quoted(collection) + " "
                                 + why + ", and is not delivered yet."
                                 + (others == 0
                                         ? ""

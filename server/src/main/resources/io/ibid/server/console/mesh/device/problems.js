@@ -39,6 +39,7 @@ const REASONS = new Map([
   ['waiting', 'On its way'],
   ['otherUser', 'Left by another user'],
   ['permissionDenied', 'No permission to write'],
+  ['attachmentTooBig', 'Too large for a cluster without an object store'],
 ]);
 
 /** The columns for rows of system:undelivered. */
