@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One seeded run of a cluster: three servers on a simulated log, with clients and a device, under faults. Then the faults end, and the cluster
- * must recover by itself. At last the log loses records, which every replica must notice. docs/internals/replication.md lists the invariants C1 to C6.
+ * must recover by itself. At last the log loses records, which every replica must notice. docs/internals/replication.md lists the
+ * invariants C1 to C6.
  */
 public final class FailoverWorld {
     private static final int SERVERS = 3;

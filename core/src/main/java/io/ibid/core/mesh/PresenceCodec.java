@@ -17,7 +17,8 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * Encodes the presence channel's frames (docs/internals/side-channels.md). Reading is total: it throws nothing but {@link MalformedException}, and takes no
+ * Encodes the presence channel's frames (docs/internals/side-channels.md). Reading is total: it throws nothing but {@link
+ * MalformedException}, and takes no
  * more memory than the frame has bytes. Stateless.
  */
 final class PresenceCodec {

@@ -8,7 +8,8 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 
 /**
- * The frames of the channel, one message each (docs/internals/side-channels.md). Reading is total: it throws nothing but {@link MalformedException}, and
+ * The frames of the channel, one message each (docs/internals/side-channels.md). Reading is total: it throws nothing but {@link
+ * MalformedException}, and
  * takes no more memory than the frame has bytes. Stateless.
  */
 final class RemoteCodec {

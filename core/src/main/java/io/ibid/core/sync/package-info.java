@@ -1,5 +1,6 @@
 /**
- * Replicates documents between peers. This page explains the protocol; docs/internals/sync.md specifies its rules, and docs/internals/wire.md its bytes.
+ * Replicates documents between peers. This page explains the protocol; docs/internals/sync.md specifies its rules, and
+ * docs/internals/wire.md its bytes.
  *
  * <h2>Assumptions</h2>
  *

@@ -1,4 +1,7 @@
-/** The invariants of docs/internals/verification.md. Oracles watch every commit and frame, and throw a {@link io.ibid.simulation.oracle.Violation} when one is broken. */
+/**
+ * The invariants of docs/internals/verification.md. Oracles watch every commit and frame, and throw a {@link
+ * io.ibid.simulation.oracle.Violation} when one is broken.
+ */
 @NullMarked
 package io.ibid.simulation.oracle;
 

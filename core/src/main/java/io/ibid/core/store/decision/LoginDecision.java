@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The steps that bring a device's store in line with a login, in the order in which they run. Each compares the login with the
  * {@link LoginTable} and records its result in the same change, so the next login finishes what a crash has interrupted. None discards
- * undelivered work, whatever {@code evict_unsynced_documents_max} says. See docs/guide/permissions.md.
+ * undelivered work, whatever {@code evict_unsynced_documents_max} says. See docs/reference/permissions.md.
  *
  * <p>The steps run under the write lock.
  */

@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 
 /**
  * Tracks where this store's changes have arrived, so that EVICT retains only what is undelivered, and releases retained documents. A change
- * is delivered when a server has it or, where it goes to no server, any remote peer. See docs/guide/eviction.md.
+ * is delivered when a server has it or, where it goes to no server, any remote peer. See docs/reference/delivery.md.
  *
  * <p>Loop only, except the methods of {@link DeliveryStatus} and those marked "any thread".
  */

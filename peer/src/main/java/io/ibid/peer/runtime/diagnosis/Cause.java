@@ -2,7 +2,10 @@ package io.ibid.peer.runtime.diagnosis;
 
 import java.util.Locale;
 
-/** Why a peer does not sync, and what to do about it. Findings are listed in this order. The codes are public: docs/reference/diagnosis.md lists them. */
+/**
+ * Why a peer does not sync, and what to do about it. Findings are listed in this order. The codes are public: docs/reference/diagnosis.md
+ * lists them.
+ */
 public enum Cause {
     STORAGE_FAILED(
             "Free disk space; writes and sync then resume by themselves. If the disk is damaged, repair it and restart the peer."),
