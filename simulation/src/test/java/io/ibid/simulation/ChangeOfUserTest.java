@@ -133,6 +133,30 @@ class ChangeOfUserTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_failed_login_that_another_has_followed_shows_its_users_work_to_nobody(boolean logsOut) {
+        database().sync().stop();
+        shops.put(till, "a/2", "of ann");
+        logIn("ben", Permissions.ALL);
+        till.disk().inject(Fault.DISK_FULL);
+        logIn("ann", Shops.of("a"));
+        if (logsOut) {
+            till.logOut();
+        } else {
+            logIn("ben", Permissions.ALL);
+        }
+        lab.run(300);
+
+        till.disk().repair();
+        lab.run(3_000);
+        logIn("ben", Permissions.ALL);
+
+        assertThat(text(till, "a/2")).isEqualTo("nothing");
+        logIn("ann", Shops.of("a"));
+        assertThat(text(till, "a/2")).isEqualTo("of ann");
+    }
+
     // ---- attachments
 
     private Content photo(String id, int length) {

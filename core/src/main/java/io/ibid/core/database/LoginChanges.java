@@ -180,7 +180,12 @@ final class LoginChanges {
         });
     }
 
+    /** Only the newest login restores. Otherwise the restored work could get commits that count as the next user's. */
     private void restore(LoginDecision.Restore restore) {
+        if (queue.size() > 1) {
+            finish();
+            return;
+        }
         submit(restore::step, decided -> {
             if (decided instanceof Decided.Committed) {
                 restore(restore);
