@@ -302,9 +302,6 @@ public final class World implements Cluster {
         open.day.deliverLeftovers();
         open.oracle.requireAllDelivered();
         if (plan.endsWithBacklog()) {
-            // The last logins have started backfills, which are no part of the backlog.
-            time.runUntil(time.nowUs() + QUIET_US);
-            runWhileActive();
             new Backlog(this, random.split()).deliver();
         }
         seen.requireNobodyAccused();

@@ -209,8 +209,7 @@ class ResumeTest extends SessionScene {
         if (areEvicted) {
             lab.write(device, t -> IntStream.range(0, 8_000).forEach(i -> Lab.evict(t, "cars", "c" + i)));
         }
-        // Every RESUME names the evictions, which takes half of a session without compression.
-        transfer((areEvicted ? 2 : 1) * 8_000 * 120, () -> Lab.knows(server, "cars", "c7999"));
+        transfer(8_000 * 120, () -> Lab.knows(server, "cars", "c7999"));
     }
 
     @Tag("slow")

@@ -20,7 +20,7 @@ public enum MemoryUse {
     /** Results that observers keep up to date. An observer without memory runs its query after each change instead. */
     OBSERVERS(1, 8),
 
-    /** Changes from remote peers that are not committed yet. Spills. */
+    /** Changes from remote peers that are not committed yet, which spill, and changes that are compared with what a remote peer has staged. */
     SYNC_STAGING(1, 16),
 
     /** Uncommitted writes, their undo copies, and the batches of commits and of recovery. Spills. */

@@ -141,7 +141,8 @@ public enum SyncThreshold implements Threshold {
     /** The size beyond which a lane remembers that it has sent a document, and sends only its further changes in the same unit. */
     TRACKED_DOCUMENT_BYTES(Range.tunable(16 << 10, 0, 200)),
     /** The entries that a lane holds back to compare them with a run that the receiver has staged. */
-    COMPARED_RUN_BYTES(Range.tunable(8 << 20, 100, 4_000)),
+    COMPARED_RUN_BYTES(Range.tunable(8 << 20, 500, 8_000)),
+
     /** Evictions of the remote peer that a sender remembers one by one. */
     REMEMBERED_EVICTIONS(Range.tunable(10_000, 0, 3)),
     /** With more documents that the remote peer has evicted and that wait to be sent again, the sender restarts the session. */
@@ -165,6 +166,8 @@ public enum SyncThreshold implements Threshold {
 
     /** Evictions that a new session reports; with more it starts without its resume token. */
     RESUME_EVICTIONS(Range.tunable(10_000, 0, 4)),
+    /** The size of one list of those evictions. The next follows when a CUT has confirmed it. */
+    EVICTION_PAGE_BYTES(Range.tunable(4 << 10, 20, 400)),
     /** With more reported evictions that no CUT has confirmed, the receiver restarts the session. Senders accept twice as many. */
     UNCONFIRMED_EVICTIONS(Range.tunable(50_000, 0, 6)),
     /** The largest unit that shares the write lock with other writes, in a database with many sessions. */

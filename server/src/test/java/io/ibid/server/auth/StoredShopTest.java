@@ -1,6 +1,5 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS;
 import static io.ibid.server.auth.ShopFixture.PRODUCTS;
 import static io.ibid.server.auth.ShopFixture.SERVER;
 import static io.ibid.server.auth.ShopFixture.TILL;
@@ -10,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
 import io.ibid.core.store.record.AttachmentId;
-import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
@@ -73,10 +71,7 @@ final class StoredShopTest {
 
     @Test
     void the_stored_login_delivers_the_orders_and_a_wider_one_the_refused_changes() throws IOException {
-        // The copied server has a new store id, so the till first waits for the sender of its backfill to return.
-        try (Tuning.Scope scope =
-                        Tuning.production().with(PROGRESSIVE_SYNC_WAIT_MS, 500).install();
-                FakeProvider provider = ShopFixture.provider("orders", "menu");
+        try (FakeProvider provider = ShopFixture.provider("orders", "menu");
                 RealServer server = ShopFixture.server(folder, provider);
                 Ditto till = tillOf(server)) {
             till.sync.registerSubscription("SELECT * FROM menu");

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param commit the sender's commit
  * @param chain the first bytes of the sender's commit chain at that commit
- * @param asOf the receiver's own commit up to which the sender knows of evictions; later ones must be reported again
+ * @param unreported the sender knows of the receiver's evictions before this position; the others must be reported again
  * @param complete the queries that the token covers
  * @param tags the tags of the sender's filter, by collection
  * @param parked cancelled queries that were complete, with the positions from which they resume if they are subscribed again
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 public record ResumeToken(
         long commit,
         int chain,
-        long asOf,
+        EvictionPosition unreported,
         SortedSet<QueryKey> complete,
         SortedMap<String, Long> tags,
         SortedMap<QueryKey, ParkedPosition> parked,
@@ -66,6 +66,9 @@ public record ResumeToken(
      */
     public record ParkedPosition(long commit, int chain, long tag, long untilMs) {}
 
+    /** Written only while the evictions of one commit are reported in part. */
+    private static final int FORMAT_WITH_EVICTED_DOCUMENT = 6;
+
     private static final int FORMAT = 5;
     private static final int FORMAT_WITHOUT_PARTIAL = 4;
     private static final int FORMAT_WITHOUT_COMPARED = 3;
@@ -80,9 +83,22 @@ public record ResumeToken(
         return map.isEmpty() ? Collections.emptySortedMap() : Collections.unmodifiableSortedMap(new TreeMap<>(map));
     }
 
+    /** The receiver's own commit up to which the sender knows of all evictions. */
+    public long asOf() {
+        return unreported.commit() - 1;
+    }
+
     public byte[] encode() {
         ByteWriter out = new ByteWriter(128);
-        out.u8(FORMAT).varint(commit).fixed32(chain).varint(asOf).varint(complete.size());
+        DocumentKey evicted = unreported.document();
+        out.u8(evicted == null ? FORMAT : FORMAT_WITH_EVICTED_DOCUMENT)
+                .varint(commit)
+                .fixed32(chain)
+                .varint(asOf());
+        if (evicted != null) {
+            out.text(evicted.collection()).blob(evicted.id().bytes());
+        }
+        out.varint(complete.size());
         complete.forEach(key -> write(out, key));
         out.varint(tags.size());
         tags.forEach((collection, tag) -> out.text(collection).fixed64(tag));
@@ -125,12 +141,13 @@ public record ResumeToken(
     public static ResumeToken decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int format = in.u8();
-        if (format < FORMAT_WITHOUT_COMPARED || format > FORMAT) {
+        if (format < FORMAT_WITHOUT_COMPARED || format > FORMAT_WITH_EVICTED_DOCUMENT) {
             throw new MalformedException("a resume token of an unknown format");
         }
         long commit = in.varint();
         int chain = in.fixed32();
-        long asOf = in.varint();
+        EvictionPosition unreported =
+                new EvictionPosition(in.varint() + 1, format == FORMAT_WITH_EVICTED_DOCUMENT ? readDocument(in) : null);
         SortedSet<QueryKey> complete = readKeys(in);
         SortedMap<String, Long> tags = readTags(in);
         SortedMap<QueryKey, ParkedPosition> parked = new TreeMap<>();
@@ -141,7 +158,7 @@ public record ResumeToken(
         long comparedMs = format > FORMAT_WITHOUT_COMPARED ? in.varint() : 0;
         Partial partial = format > FORMAT_WITHOUT_PARTIAL && in.u8() == 1 ? readPartial(in) : null;
         in.expectEnd();
-        return new ResumeToken(commit, chain, asOf, complete, tags, parked, comparedMs, partial);
+        return new ResumeToken(commit, chain, unreported, complete, tags, parked, comparedMs, partial);
     }
 
     private static Partial readPartial(ByteReader in) {
@@ -150,10 +167,13 @@ public record ResumeToken(
         Message.Checkpoint checkpoint = null;
         if (in.u8() == 1) {
             long commit = in.varint();
-            DocumentKey document = new DocumentKey(in.text(), DocumentId.ofBytes(in.blob()));
-            checkpoint = new Message.Checkpoint(commit, document, in.varint(), in.fixed32());
+            checkpoint = new Message.Checkpoint(commit, readDocument(in), in.varint(), in.fixed32());
         }
         return new Partial(queries, checkpoint, tags);
+    }
+
+    private static DocumentKey readDocument(ByteReader in) {
+        return new DocumentKey(in.text(), DocumentId.ofBytes(in.blob()));
     }
 
     private static SortedSet<QueryKey> readKeys(ByteReader in) {
@@ -184,7 +204,7 @@ public record ResumeToken(
     public ResumeToken advanced(
             long newCommit,
             int newChain,
-            long newAsOf,
+            EvictionPosition newUnreported,
             SortedSet<QueryKey> nowComplete,
             SortedMap<String, Long> newTags,
             long nowMs) {
@@ -192,7 +212,7 @@ public record ResumeToken(
         return new ResumeToken(
                 newCommit,
                 newChain,
-                newAsOf,
+                newUnreported,
                 nowComplete,
                 newTags,
                 parkAllExcept(nowComplete, nowMs),
@@ -207,7 +227,7 @@ public record ResumeToken(
         return new ResumeToken(
                 commit,
                 chain,
-                asOf,
+                unreported,
                 stillComplete,
                 tags,
                 parkAllExcept(stillComplete, nowMs),
@@ -254,23 +274,23 @@ public record ResumeToken(
         stillComplete.removeIf(key -> collections.contains(key.collection()));
         SortedMap<QueryKey, ParkedPosition> stillParked = new TreeMap<>(parked);
         stillParked.keySet().removeIf(key -> collections.contains(key.collection()));
-        return new ResumeToken(commit, chain, asOf, stillComplete, tags, stillParked, comparedMs, null);
+        return new ResumeToken(commit, chain, unreported, stillComplete, tags, stillParked, comparedMs, null);
     }
 
     /** Drops what an eviction makes untrue: parked queries and the checkpoint of a partial backfill may cover evicted documents. */
     public ResumeToken withoutParked() {
         Partial restarted = partial == null ? null : new Partial(partial.queries(), null, partial.tags());
-        return new ResumeToken(commit, chain, asOf, complete, tags, new TreeMap<>(), comparedMs, restarted);
+        return new ResumeToken(commit, chain, unreported, complete, tags, new TreeMap<>(), comparedMs, restarted);
     }
 
     /** Records an anti-entropy round. */
     public ResumeToken comparedAt(long nowMs) {
-        return new ResumeToken(commit, chain, asOf, complete, tags, parked, nowMs, partial);
+        return new ResumeToken(commit, chain, unreported, complete, tags, parked, nowMs, partial);
     }
 
     /** Records the progress of a progressive initial sync. */
     public ResumeToken withPartial(Partial backfill) {
-        return new ResumeToken(commit, chain, asOf, complete, tags, parked, comparedMs, backfill);
+        return new ResumeToken(commit, chain, unreported, complete, tags, parked, comparedMs, backfill);
     }
 
     /** Applies changes to the tags of a sender's filter. A tag of 0 removes the entry. */

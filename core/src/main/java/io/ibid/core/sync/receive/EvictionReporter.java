@@ -2,29 +2,46 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.EvictionPosition;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
  * Reports evicted documents in FORGET, so that the sender no longer assumes that we hold them. An eviction is unconfirmed until we apply a
- * unit whose CUT names its FORGET as read. Loop only.
+ * unit whose CUT names its FORGET as read.
+ *
+ * <p>The evictions from before the session are its <i>backlog</i>, which may be longer than any session. It is reported in pages, each after
+ * the CUT that confirms the one before. So changes pass in both directions meanwhile, and the resume token records how far the report has
+ * come. Loop only.
  */
 final class EvictionReporter {
     private static final long UNSENT = Long.MAX_VALUE;
+    private static final long NO_PAGE = -1;
 
     private final ReceiveContext context;
     private List<DocumentKey> unsent = List.of();
     private Map<DocumentKey, Eviction> unconfirmed = Collections.emptyMap();
     private long lastForget;
+    /** The last FORGET that an applied unit has confirmed; 0 stands for RESUME. */
+    private long confirmedForget = -1;
+
+    private final Queue<EvictionPosition> backlog = new ArrayDeque<>(0);
+    /** The FORGET that ends the last page; 0 stands for RESUME. */
+    private long pageForget = NO_PAGE;
 
     /**
      * @param forget the number of the FORGET that reports it, or {@link #UNSENT}
@@ -50,12 +67,93 @@ final class EvictionReporter {
         return evicted;
     }
 
+    /** The evictions from this position on, in order; at most one more than a session reports. Off the loop. */
+    static List<EvictionPosition> evictedFrom(EvictionPosition from, Published snapshot) {
+        Image image = snapshot.image();
+        List<EvictionPosition> all =
+                snapshot.evictedAfter(from.commit() - 1, SyncThreshold.RESUME_EVICTIONS.intValue() + 1).stream()
+                        .map(key -> new EvictionPosition(
+                                Objects.requireNonNull(image.eviction(image.collection(key.collection()), key.id()))
+                                        .commit(),
+                                key))
+                        .toList();
+        // A list that was cut short must stay too long.
+        return all.size() > SyncThreshold.RESUME_EVICTIONS.value()
+                ? all
+                : all.stream().filter(eviction -> eviction.compareTo(from) >= 0).toList();
+    }
+
     /** Omits the documents that the remote peer may not read, since it must not learn their ids. */
     List<DocumentKey> revealable(List<DocumentKey> documents) {
         Access access = context.host().access();
         return documents.stream()
                 .filter(key -> access.mayRead(context.remote(), key))
                 .toList();
+    }
+
+    void addBacklog(List<EvictionPosition> evictions) {
+        Access access = context.host().access();
+        evictions.stream()
+                .filter(eviction -> access.mayRead(context.remote(), documentOf(eviction)))
+                .forEach(backlog::add);
+    }
+
+    private static DocumentKey documentOf(EvictionPosition eviction) {
+        return Objects.requireNonNull(eviction.document());
+    }
+
+    /** Removes the first page of the backlog, which the first CUT confirms. */
+    List<DocumentKey> takePageForResume() {
+        pageForget = backlog.isEmpty() ? NO_PAGE : 0;
+        return takePage().stream().map(EvictionReporter::documentOf).toList();
+    }
+
+    private List<EvictionPosition> takePage() {
+        int listBytes = context.host().config().listBytesMax();
+        ListBudget budget = new ListBudget(
+                isPaged() ? Math.min(listBytes, SyncThreshold.EVICTION_PAGE_BYTES.intValue()) : listBytes);
+        List<EvictionPosition> page = new ArrayList<>();
+        while (!backlog.isEmpty() && budget.tryAdd(documentOf(backlog.element()), 0)) {
+            page.add(backlog.remove());
+        }
+        if (!page.isEmpty()) {
+            SyncThreshold.EVICTION_PAGE_BYTES.observe(!backlog.isEmpty());
+        }
+        return page;
+    }
+
+    /** A sender of an earlier release sends no CUT merely to confirm evictions. */
+    private boolean isPaged() {
+        return context.remote().resumesTransfers();
+    }
+
+    /** Sends the queued documents, and the first page of the backlog unless RESUME has carried it. */
+    void startReport() {
+        if (!backlog.isEmpty() && (pageForget == NO_PAGE || !isPaged())) {
+            sendPage();
+        } else {
+            flush();
+        }
+    }
+
+    /**
+     * Sends the next page if the last one is confirmed. The page also waits until no evicted version can be in flight to the remote peer,
+     * since the resume token could not record it.
+     */
+    void continueReport(long arrivedUpTo) {
+        if (!backlog.isEmpty()
+                && confirmedForget >= pageForget
+                && arrivedUpTo >= backlog.element().commit()) {
+            sendPage();
+        }
+    }
+
+    private void sendPage() {
+        do {
+            takePage().forEach(eviction -> add(List.of(documentOf(eviction)), eviction.commit()));
+        } while (!isPaged() && !backlog.isEmpty());
+        flush();
+        pageForget = lastForget;
     }
 
     /** Queues the documents for {@link #flush}. They were evicted at this commit of ours or later. */
@@ -102,19 +200,20 @@ final class EvictionReporter {
         return keys;
     }
 
-    /** Our commit up to which a sender knows all evictions if it has read up to this FORGET. */
-    long confirmedUpTo(long forgetSeen) {
-        long commit = context.head();
-        for (Eviction eviction : unconfirmed.values()) {
-            if (eviction.forget > forgetSeen) {
-                commit = Math.min(commit, eviction.commit - 1);
+    /** The position before which a sender knows all evictions if it has read up to this FORGET. */
+    EvictionPosition firstUnconfirmed(long forgetSeen) {
+        EvictionPosition first = backlog.isEmpty() ? EvictionPosition.after(context.head()) : backlog.element();
+        for (Map.Entry<DocumentKey, Eviction> entry : unconfirmed.entrySet()) {
+            if (entry.getValue().forget > forgetSeen) {
+                first = first.min(new EvictionPosition(entry.getValue().commit, entry.getKey()));
             }
         }
-        return commit;
+        return first;
     }
 
     /** A unit was applied whose sender had read up to this FORGET. */
     void confirm(long forgetSeen) {
+        confirmedForget = forgetSeen;
         unconfirmed.values().removeIf(eviction -> eviction.forget <= forgetSeen);
     }
 }

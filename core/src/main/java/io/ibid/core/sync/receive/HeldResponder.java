@@ -15,10 +15,13 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +59,7 @@ final class HeldResponder {
     private final ReceiveContext context;
     private final ReceiveLanes lanes;
     private final LocalSubscriptions queries;
+    private final ReusableSegments reusable;
     private final SessionKey key;
 
     private Phase phase = Phase.IDLE;
@@ -63,10 +67,16 @@ final class HeldResponder {
     /** The latest ASK or LIST; null exactly in {@link Phase#IDLE}. */
     private Message.@Nullable Held request;
 
-    HeldResponder(ReceiveContext context, ReceiveLanes lanes, LocalSubscriptions queries, SessionKey key) {
+    HeldResponder(
+            ReceiveContext context,
+            ReceiveLanes lanes,
+            LocalSubscriptions queries,
+            ReusableSegments reusable,
+            SessionKey key) {
         this.context = context;
         this.lanes = lanes;
         this.queries = queries;
+        this.reusable = reusable;
         this.key = key;
     }
 
@@ -110,7 +120,13 @@ final class HeldResponder {
         String collection = open.collection();
         Published snapshot = context.host().published();
         HeldDocuments held = new HeldDocuments(
-                collection, queries.on(collection), context::mayCompare, snapshot, staged, key.hash());
+                collection,
+                queries.on(collection),
+                context::mayCompare,
+                snapshot,
+                staged,
+                key.heldHash(context.remote()),
+                reusable.isOffered());
         context.scan(snapshot, () -> held.respondTo(open.step()), response -> {
             boolean needsList = response instanceof HeldStep.ListRequest;
             phase = phase.transitionTo(needsList ? Phase.AWAITING_LIST : Phase.IDLE, this);
@@ -134,7 +150,8 @@ final class HeldResponder {
             Predicate<DocumentKey> mayName,
             Published snapshot,
             List<Segment> staged,
-            ItemHash hash) {
+            ItemHash hash,
+            boolean isResumed) {
 
         HeldStep respondTo(HeldStep request) {
             return switch (request) {
@@ -146,12 +163,24 @@ final class HeldResponder {
 
         private HeldStep filterOrListRequest(int candidates) {
             int max = SyncThreshold.HELD_FILTER_ITEMS.cap(HELD_PER_CANDIDATE * candidates + Long.BYTES);
-            List<Long> held = new ArrayList<>();
-            scanWhile(document -> held.add(document) && held.size() <= max);
-            return held.size() > max
-                    ? new HeldStep.ListRequest()
-                    : new HeldStep.Filter(HashFilter.of(
-                            held.stream().mapToLong(Long::longValue).toArray(), held.size()));
+            Set<Long> held = new TreeSet<>();
+            scanWhile(document -> !held.add(document) || held.size() <= max);
+            if (held.size() > max) {
+                return new HeldStep.ListRequest();
+            }
+            int size = isResumed ? steadySize(held.size()) : held.size();
+            long[] hashes =
+                    Arrays.copyOf(held.stream().mapToLong(Long::longValue).toArray(), size);
+            return new HeldStep.Filter(HashFilter.of(hashes, size));
+        }
+
+        /**
+         * A filter of another size has other false positives, and the sender's runs would then differ from the staged ones. So the size of a
+         * resumed transfer's filter grows in steps of at most a quarter.
+         */
+        private static int steadySize(int members) {
+            int step = Math.max(1, Integer.highestOneBit(members) / 4);
+            return Math.min(Math.ceilDiv(members, step) * step, SyncThreshold.HELD_FILTER_ITEMS.intValue());
         }
 
         /** The indexes of the candidates that we hold, ascending. */

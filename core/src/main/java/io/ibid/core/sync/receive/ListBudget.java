@@ -18,7 +18,11 @@ final class ListBudget {
     private int bytes;
 
     ListBudget(SyncConfig config) {
-        bytesMax = config.listBytesMax();
+        this(config.listBytesMax());
+    }
+
+    ListBudget(int bytesMax) {
+        this.bytesMax = bytesMax;
     }
 
     /** How many of the first documents fit into one list. */

@@ -110,6 +110,8 @@ final class ProgressiveApplier {
             }
             if (decided instanceof Decided.Committed) {
                 tokens.advanceSaved(token);
+            } else if (isApplied) {
+                tokens.advanceUnsaved(token); // we knew all of the batch, and its checkpoint counts all the same
             }
             if (context.session().isEnded()) {
                 lanes.discardUnit();

@@ -5,6 +5,7 @@ import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.peer.EvictionPosition;
 import io.ibid.core.sync.peer.QueryKey;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.peer.ResumeToken;
@@ -78,7 +79,8 @@ public final class Receiver {
     private final AntiEntropy antiEntropy;
 
     private Phase phase = Phase.NEW;
-    private boolean startedWithoutToken;
+    /** Also true until the token is loaded. */
+    private boolean startedWithoutToken = true;
 
     /** Whether new subscriptions wait for RESUME_OK or the next unit; see {@link #onSubscriptionsChanged}. */
     private boolean defersNewQueries;
@@ -104,7 +106,7 @@ public final class Receiver {
         reusable = new ReusableSegments(context);
         writer = new UnitWriter(context, evictions, setAside);
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, this::onUnitAcknowledged);
-        held = new HeldResponder(context, lanes, queries, key);
+        held = new HeldResponder(context, lanes, queries, reusable, key);
         progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held);
         flowControl = new FlowControl(context, lanes, unit, reusable);
         reconciliation = new ReceiveReconciliation(context, queries, key);
@@ -120,14 +122,26 @@ public final class Receiver {
     /** Loads the resume token and the evictions since then, and sends SUBS and RESUME. */
     public void start() {
         phase = phase.transitionTo(Phase.PREPARING, this);
-        context.registry().sessionStarted(context.sender(), context.session());
+        ReceiverRegistry registry = context.registry();
+        registry.sessionStarted(context.sender(), context.session());
+        if (registry.isApplying(context.sender())
+                && !registry.progressiveSync().queriesFrom(context.sender()).isEmpty()) {
+            // The checkpoint of the last session's progressive batch reaches the token with its commit.
+            context.afterPendingWrites(this::prepareResume);
+        } else {
+            prepareResume();
+        }
+    }
+
+    private void prepareResume() {
         Published snapshot = context.host().published();
         ResumeToken token = tokens.load(snapshot);
         startedWithoutToken = !tokens.hasPosition();
-        readEvictions(snapshot, token == null ? Long.MAX_VALUE : token.asOf(), evicted -> {
-            Runnable offer = () -> offerStaged(() -> resume(evicted));
-            context.registry().afterFlush(context.sender(), context.session(), offer);
-        });
+        readEvictions(
+                snapshot, token == null ? EvictionPosition.after(snapshot.commitId()) : token.unreported(), evicted -> {
+                    Runnable offer = () -> offerStaged(() -> resume(evicted));
+                    context.registry().afterFlush(context.sender(), context.session(), offer);
+                });
     }
 
     /** Offers what an interrupted session has staged. */
@@ -153,22 +167,31 @@ public final class Receiver {
      */
     public void onRemoteBackfillOffer() {
         if (startedWithoutToken) {
-            readEvictions(context.host().published(), 0, evicted -> sendForget(evictions.revealable(evicted), 1));
+            readEvictions(context.host().published(), EvictionPosition.after(0), evicted -> {
+                // With more, our sender has not resumed the lane.
+                if (!SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
+                    evictions.addBacklog(evicted);
+                    if (phase.isAfterResume()) {
+                        evictions.startReport();
+                    }
+                }
+            });
         }
     }
 
-    /** Reads the documents evicted after a commit of ours, at most one more than RESUME may name. Closes the snapshot. */
-    private void readEvictions(Published snapshot, long after, Consumer<List<DocumentKey>> then) {
+    /** Closes the snapshot. */
+    private void readEvictions(Published snapshot, EvictionPosition from, Consumer<List<EvictionPosition>> then) {
         long head = snapshot.commitId();
-        int limit = SyncThreshold.RESUME_EVICTIONS.intValue() + 1;
-        context.<List<DocumentKey>>scan(
-                snapshot, () -> after < head ? snapshot.evictedAfter(after, limit) : List.of(), evicted -> {
+        context.<List<EvictionPosition>>scan(
+                snapshot,
+                () -> from.commit() <= head ? EvictionReporter.evictedFrom(from, snapshot) : List.of(),
+                evicted -> {
                     tokens.noteEviction(evicted.isEmpty() ? 0 : head);
                     then.accept(evicted);
                 });
     }
 
-    private void resume(List<DocumentKey> evicted) {
+    private void resume(List<EvictionPosition> evicted) {
         phase = phase.transitionTo(Phase.AWAITING_RESUME_OK, this);
         SortedSet<QueryKey> wanted = queries.keys(context.wanted());
         tokens.restrictTo(wanted);
@@ -204,28 +227,25 @@ public final class Receiver {
                 .lanes();
     }
 
-    private void sendResume(@Nullable ResumeToken token, List<DocumentKey> evicted) {
+    private void sendResume(@Nullable ResumeToken token, List<EvictionPosition> evicted) {
         SessionContext session = context.session();
         if (token == null || token.commit() == 0) {
             session.send(new Message.Resume(
                     context.sender(), 0, 0, List.of(), Message.NO_TAGS, List.of(), offers.forResume()));
         } else {
-            List<DocumentKey> named = evictions.revealable(evicted);
+            evictions.addBacklog(evicted);
             // A sender applies the list in RESUME to the live lane alone, and FORGET to the backfills too.
-            int fitting = offers.hasBackfill()
-                    ? 0
-                    : ListBudget.countFitting(context.host().config(), named);
+            List<DocumentKey> named = offers.hasBackfill() ? List.of() : evictions.takePageForResume();
             session.send(new Message.Resume(
                     context.sender(),
                     token.commit(),
                     token.chain(),
                     queries.idsOf(token.complete()),
                     token.tags(),
-                    named.subList(0, fitting),
+                    named,
                     offers.forResume()));
-            evictions.add(named.subList(fitting, named.size()), token.asOf() + 1);
         }
-        evictions.flush();
+        evictions.startReport();
     }
 
     /** The ids of the complete queries. A token at commit 0 is not sent in RESUME, so the sender starts its queries from nothing. */
@@ -372,7 +392,7 @@ public final class Receiver {
             return;
         }
         retryRefused();
-        // A round would request staged documents again, and so could keep their lane from ever reaching its CUT.
+        evictions.continueReport(tokens.arrivedUpTo());
         if (!unit.hasPendingCut() && lanes.liveBytes() == 0 && !lanes.hasBackfill()) {
             antiEntropy.startIfDue(this::completeQueries);
         }
@@ -415,6 +435,7 @@ public final class Receiver {
         if (defersNewQueries) {
             onSubscriptionsChanged();
         }
+        evictions.continueReport(tokens.arrivedUpTo());
         flowControl.onUnitAcknowledged();
         progressive.onTokenChanged();
     }

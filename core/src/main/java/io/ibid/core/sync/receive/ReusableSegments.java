@@ -48,6 +48,8 @@ final class ReusableSegments {
     /** The {@link #partialEntries} once they are read. */
     private List<Partial> partials = List.of();
 
+    private boolean isOffered;
+
     ReusableSegments(ReceiveContext context) {
         this.context = context;
     }
@@ -79,6 +81,7 @@ final class ReusableSegments {
                             .flatMap(entry -> entry.pieces.stream())
                             .map(Piece::hash)
                             .toList();
+                    isOffered = true;
                     context.session().send(new Message.Staged(description.runs, pieces));
                     then.run();
                 }));
@@ -92,6 +95,11 @@ final class ReusableSegments {
         } else {
             segment.discard();
         }
+    }
+
+    /** Whether this session continues a transfer, and has not finished it. */
+    boolean isOffered() {
+        return isOffered;
     }
 
     /** Removes and returns the segment that a REUSE names. */
@@ -136,6 +144,7 @@ final class ReusableSegments {
         partials = List.of();
         partialEntries.clear();
         runs.clear();
+        isOffered = false;
         return unused;
     }
 

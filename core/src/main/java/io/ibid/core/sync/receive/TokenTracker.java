@@ -6,6 +6,7 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.EvictionPosition;
 import io.ibid.core.sync.peer.QueryKey;
 import io.ibid.core.sync.peer.ResumeToken;
 import io.ibid.core.sync.wire.Message;
@@ -182,21 +183,27 @@ final class TokenTracker {
         arrivedUpTo = commit;
     }
 
+    /** Our commit up to which the remote peer has received our changes, as of its last CUT or ACK. */
+    long arrivedUpTo() {
+        return Math.max(arrivedUpTo, context.progress().acknowledged());
+    }
+
     /**
      * The token that holds once the unit of this CUT is applied.
      *
-     * @param confirmedUpTo our commit up to which the sender knew of all evictions at this CUT
+     * @param unconfirmed the sender knew of all evictions before this position at this CUT
      */
-    ResumeToken after(Message.Cut cut, long confirmedUpTo, SortedSet<QueryKey> complete) {
+    ResumeToken after(Message.Cut cut, EvictionPosition unconfirmed, SortedSet<QueryKey> complete) {
         // While an evicted version is in flight to the remote peer, a later session would assume that we hold it.
-        long asOf = arrivedUpTo >= evictedAt
-                ? confirmedUpTo
-                : Math.min(confirmedUpTo, Math.max(arrivedUpTo, current == null ? 0 : current.asOf()));
+        EvictionPosition arrived = EvictionPosition.after(Math.min(arrivedUpTo, evictedAt));
+        EvictionPosition unreported = arrivedUpTo >= evictedAt
+                ? unconfirmed
+                : unconfirmed.min(current == null ? arrived : arrived.max(current.unreported()));
         long nowMs = context.wallMs();
         ResumeToken next = current == null
-                ? new ResumeToken(cut.commit(), cut.chain(), asOf, complete, tags, new TreeMap<>(), nowMs, null)
+                ? new ResumeToken(cut.commit(), cut.chain(), unreported, complete, tags, new TreeMap<>(), nowMs, null)
                 : dropParkedIfEvicted(
-                        current, current.advanced(cut.commit(), cut.chain(), asOf, complete, tags, nowMs));
+                        current, current.advanced(cut.commit(), cut.chain(), unreported, complete, tags, nowMs));
         // Another session may have committed a progressive batch since this one loaded the token.
         SortedSet<QueryKey> partial = context.registry().progressiveSync().queriesFrom(context.sender());
         partial.removeAll(complete);
@@ -212,7 +219,7 @@ final class TokenTracker {
                 : new ResumeToken(
                         0,
                         0,
-                        context.head(),
+                        EvictionPosition.after(context.head()),
                         new TreeSet<>(),
                         Message.NO_TAGS,
                         new TreeMap<>(),

@@ -146,7 +146,7 @@ final class UnitApplier {
         Message.Cut cut = Objects.requireNonNull(pendingCut);
         ResumeToken token = tokens.after(
                 cut,
-                evictions.confirmedUpTo(cut.forgetSeen()),
+                evictions.firstUnconfirmed(cut.forgetSeen()),
                 queries.wantedAt(cut.revision(), lanes.backfillQueries()));
         List<Segment> segments = lanes.unit();
         if (segments.isEmpty()) {

@@ -3,6 +3,7 @@ package io.ibid.core.sync.send;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.sync.send.RemoteStaging.OfferedRun;
@@ -44,9 +45,16 @@ final class EntryBuffer {
         }
     }
 
+    /** An estimate of the objects that one held entry takes besides its bytes. */
+    private static final int HELD_OVERHEAD_BYTES = 128;
+
+    /** While the memory for staging is used up, a lane holds only this fraction of its limit. That is enough for the first runs of a transfer. */
+    private static final int SCARCITY_DIVISOR = 32;
+
     private final int lane;
     private final FrameWriter out;
     private final RemoteStaging remote;
+    private final MemoryAccount memory;
 
     /** The position of the first byte that was not taken. */
     private long start;
@@ -60,10 +68,11 @@ final class EntryBuffer {
     /** Those that no CHUNK has reported yet. Allocated on demand and dropped at the CUT, to keep idle sessions small. */
     private @Nullable Deque<Checkpoint> checkpoints;
 
-    EntryBuffer(int lane, FrameWriter out, RemoteStaging remote) {
+    EntryBuffer(int lane, FrameWriter out, RemoteStaging remote, MemoryAccount memory) {
         this.lane = lane;
         this.out = out;
         this.remote = remote;
+        this.memory = memory;
     }
 
     // ---- appending
@@ -80,9 +89,11 @@ final class EntryBuffer {
     /** @param signature encoded; empty for none */
     void append(DocumentKey key, Delta delta, byte[] signature) {
         if (mayBeStaged(key, delta.vv())) {
-            Held entry = new Held(key, delta, signature, DeltaCodec.encode(delta).length, null);
-            held.add(entry);
-            heldBytes += entry.bytes;
+            int bytes =
+                    HELD_OVERHEAD_BYTES + key.id().bytes().length + DeltaCodec.encode(delta).length + signature.length;
+            held.add(new Held(key, delta, signature, bytes, null));
+            heldBytes += bytes;
+            memory.reserve(bytes);
             compareHeld(true);
         } else {
             encode(key, delta, signature);
@@ -100,7 +111,7 @@ final class EntryBuffer {
                     remote.runsFrom(held.element().key, held.element().delta.vv());
             boolean isShort =
                     alike.stream().anyMatch(run -> held.size() < run.run().entries());
-            if (isShort && mayWait && !SyncThreshold.COMPARED_RUN_BYTES.isExceededBy(heldBytes)) {
+            if (isShort && mayWait && mayHoldMore()) {
                 return;
             }
             OfferedRun offered = alike.stream()
@@ -121,6 +132,18 @@ final class EntryBuffer {
         }
     }
 
+    private boolean mayHoldMore() {
+        return !SyncThreshold.COMPARED_RUN_BYTES.isExceededBy(
+                memory.freeBytes() > 0 ? heldBytes : SCARCITY_DIVISOR * heldBytes);
+    }
+
+    /** Frees the held entries at the end of the session. Idempotent. */
+    void close() {
+        while (!held.isEmpty()) {
+            removeHeld();
+        }
+    }
+
     private boolean beginsWith(Message.Run run) {
         if (held.size() < run.entries()) {
             return false;
@@ -134,6 +157,7 @@ final class EntryBuffer {
 
     private Held removeHeld() {
         heldBytes -= held.element().bytes;
+        memory.release(held.element().bytes);
         return held.remove();
     }
 

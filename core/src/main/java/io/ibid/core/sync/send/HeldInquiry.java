@@ -11,6 +11,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * selects it now. Only the peer knows whether it holds a candidate, so it is asked before the lane's next CUT.
  *
  * <p>The peer responds to ASK with a FILTER of all that it holds of the collection. Or it responds with LIST_PLEASE, gets a LIST of the
- * candidates, and returns its HITS. Only hashes cross the wire, keyed anew in each session. One request is pending at a time. Loop only.
+ * candidates, and returns its HITS. Only hashes cross the wire. One request is pending at a time. Loop only.
  */
 final class HeldInquiry {
     private enum Phase {
@@ -126,7 +127,9 @@ final class HeldInquiry {
     /** The candidates of one lane that were not asked about yet, and the filters that the remote peer has sent since the last CUT. */
     static final class Candidates {
         private final SendContext context;
-        private SortedMap<String, TreeSet<DocumentKey>> byCollection = Collections.emptySortedMap();
+        /** In the order of the scan, so that later changes leave the runs of an interrupted transfer whole. */
+        private SortedMap<String, Set<DocumentKey>> byCollection = Collections.emptySortedMap();
+
         private int size;
         private Map<String, HashFilter> filters = Collections.emptyMap();
 
@@ -158,7 +161,7 @@ final class HeldInquiry {
                 byCollection = new TreeMap<>();
             }
             if (byCollection
-                    .computeIfAbsent(key.collection(), name -> new TreeSet<>())
+                    .computeIfAbsent(key.collection(), name -> new LinkedHashSet<>())
                     .add(key)) {
                 size++;
             }
@@ -221,7 +224,7 @@ final class HeldInquiry {
 
         private long hash(DocumentKey key) {
             if (hasher == null) {
-                hasher = context.key().hash();
+                hasher = context.key().heldHash(context.remote());
             }
             return hasher.hash(key);
         }

@@ -18,6 +18,8 @@ final class RemoteEvictions {
     private boolean hasOverflowed;
 
     private long lastForget;
+    /** Whether a report has arrived since the last CUT. */
+    private boolean awaitsCut;
 
     /** Accepts the number of a FORGET, which must be the next one. */
     void advanceTo(long forget) {
@@ -27,12 +29,19 @@ final class RemoteEvictions {
         lastForget = forget;
     }
 
-    /** The number of the last FORGET, which the next CUT confirms. */
-    long lastForget() {
+    /** The remote peer reports further evictions only after a CUT has confirmed these. */
+    boolean awaitsCut() {
+        return awaitsCut;
+    }
+
+    /** Returns the number of the last FORGET, for a CUT. */
+    long confirm() {
+        awaitsCut = false;
         return lastForget;
     }
 
     void add(DocumentKey key) {
+        awaitsCut = true;
         if (hasOverflowed) {
             return;
         }

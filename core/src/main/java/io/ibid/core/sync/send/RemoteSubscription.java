@@ -27,7 +27,7 @@ final class RemoteSubscription {
         NEW,
         /** Its lane opened while our store was empty. It is reconciled only if the lane is opened again before its CUT. */
         UNRECONCILED,
-        /** Waits for {@link SendReconciliation}. The scan ignores the subscription, and its lane gets no CUT and reports no checkpoint. */
+        /** Waits for {@link SendReconciliation}. Its lane does not scan, and gets no CUT. */
         RECONCILING,
         /** Is sent the differences that the reconciliation found, and the changes since. All later departures were tracked. */
         RECONCILED,

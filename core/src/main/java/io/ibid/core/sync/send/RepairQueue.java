@@ -32,6 +32,8 @@ final class RepairQueue {
     /** Whether the batch has been full, so that the store may hold more repairs. */
     private boolean hasOverflowed;
 
+    private boolean isLoading;
+
     RepairQueue(Writer writer, StoreId remote) {
         this.writer = writer;
         this.remote = remote;
@@ -40,12 +42,20 @@ final class RepairQueue {
     /** Reads the next batch from the store. Takes the write lock, since no snapshot shows the repairs recorded since the last commit. */
     void load(Consumer<List<DocumentKey>> then) {
         List<DocumentKey> batch = new ArrayList<>();
+        isLoading = true;
         writer.submit(
                 head -> {
                     batch.addAll(head.owed(remote, StoreThreshold.QUEUED_REPAIR_DOCUMENTS.intValue()));
                     return Change.NOTHING;
                 },
-                ignored -> then.accept(batch));
+                ignored -> {
+                    isLoading = false;
+                    then.accept(batch);
+                });
+    }
+
+    boolean isLoading() {
+        return isLoading;
     }
 
     /** Adds the document to the batch. Returns false if the batch is full, in which case a later batch loads the document. */

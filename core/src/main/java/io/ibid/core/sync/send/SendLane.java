@@ -211,20 +211,18 @@ final class SendLane {
     // ---- sending
 
     /**
-     * Reads at most one CHUNK's worth of documents, and sends full CHUNKs as far as the credit allows.
+     * Reads at most one CHUNK's worth of documents, and sends full CHUNKs as far as the credit allows. The scan waits until all subscriptions
+     * are reconciled: before that it could report no checkpoint, would delay the reconciliations, and would have to start again.
      *
      * @return whether the lane has reached the snapshot's commit, and holds less than a CHUNK of unsent bytes
      */
     boolean advance(Published snapshot) {
         boolean isAtHead = !stream.isFull()
                 && appendQueued(snapshot)
+                && !subscriptions.isReconciling()
                 && scan(snapshot)
                 && queuedDocuments() == 0 // the scan queues departures once HELD was answered with a filter
                 && !stream.isFull();
-        if (subscriptions.isReconciling()) {
-            // The scan has skipped that subscription's documents. A session that resumed here would never get them.
-            stream.discardCheckpoints();
-        }
         stream.sendFullChunks(snapshot);
         return isAtHead;
     }
@@ -235,9 +233,12 @@ final class SendLane {
         stream.sendFullChunks(snapshot);
     }
 
-    /** Whether the lane must wait for credit, for the disk, for a HELD response, or for its shortlist. */
+    /** Whether the lane must wait for credit, for the disk, for a reconciliation, for a HELD response, or for its shortlist. */
     boolean isBlocked() {
-        return !stream.maySend() || candidates.isFull() || (indexed != null && indexed.isWaiting());
+        return !stream.maySend()
+                || (subscriptions.isReconciling() && queuedDocuments() == 0)
+                || candidates.isFull()
+                || (indexed != null && indexed.isWaiting());
     }
 
     /** Returns true when the queue is empty, false when the stream is full first. */

@@ -110,6 +110,7 @@ final class SendLanes {
 
     void close() {
         all.forEach(SendLane::dropShortlist);
+        all.forEach(lane -> lane.stream().close());
     }
 
     // ---- the remote peer's messages

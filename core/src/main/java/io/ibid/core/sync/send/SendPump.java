@@ -262,6 +262,7 @@ final class SendPump {
      *   <li>No lane has a HELD request to make first.
      *   <li>The live lane has reached the commit.
      *   <li>All retained documents were offered.
+     *   <li>The stored repairs are loaded, if the remote peer may have staged some. The CUT would free those.
      *   <li>The unit does not pass on documents of our own progressive initial sync, which may lack what they depend on.
      *   <li>The remote peer has a complete subscription, gets one with this CUT, or has none at all.
      *   <li>The unit has content or completes a subscription, or else its heartbeat is due.
@@ -277,10 +278,13 @@ final class SendPump {
             return;
         }
         SendLane live = lanes.live();
-        atHead.removeIf(lane -> lane.subscriptions().isReconciling());
+
         boolean isLiveAtHead =
                 context.isAblated(Ablation.Switch.SPLITBACKFILL) ? !atHead.isEmpty() : atHead.contains(live);
         if (!isLiveAtHead || !areRetainedOffered || wouldPassOnProgressiveSync()) {
+            return;
+        }
+        if (context.repairs().isLoading() && context.staging().awaitsCut()) {
             return;
         }
         SendLane backfill = flushOneBackfill(snapshot, atHead);
@@ -329,6 +333,7 @@ final class SendPump {
         return unit.hasContent(live.sequence())
                 || !live.isFlushed()
                 || context.repairs().isWaitingForAck()
+                || (context.evictions().awaitsCut() && context.remote().resumesTransfers())
                 || (context.staging().awaitsCut() && !lanes.hasBackfill());
     }
 
@@ -369,7 +374,7 @@ final class SendPump {
                 lanes.live().stream().sequence(),
                 backfill == null ? 0 : backfill.stream().sequence(),
                 subscriptions.revision(),
-                context.evictions().lastForget(),
+                context.evictions().confirm(),
                 lanes.takeTagChanges());
         boolean closesReopened = backfill != null && backfill.subscriptions().hasReopenedCollection();
         session.send(cut);

@@ -5,6 +5,7 @@ import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.relay.Handover;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.store.read.Published;
@@ -74,7 +75,11 @@ final class SendStream {
         this.context = context;
         this.isCatchingUp = !context.host().progress(context.remote()).wasCaughtUp();
         this.tagChanges = tagChanges;
-        this.buffer = new EntryBuffer(number, context.out(), context.staging());
+        this.buffer = new EntryBuffer(
+                number,
+                context.out(),
+                context.staging(),
+                context.host().env().memory().of(MemoryUse.SYNC_STAGING));
         this.chunkBytes = Math.min(
                 context.host().config().chunkBytes(),
                 context.session().profile().frameBytes());
@@ -359,6 +364,10 @@ final class SendStream {
         if (isPaced) {
             context.session().onBulkSent(length);
         }
+    }
+
+    void close() {
+        buffer.close();
     }
 
     void onCut() {

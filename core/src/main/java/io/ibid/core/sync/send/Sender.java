@@ -131,8 +131,8 @@ public final class Sender {
         if (phase != Phase.CLOSED && phase != Phase.CLOSED_BEFORE_RESUME) {
             transitionTo(isResumed() ? Phase.CLOSED : Phase.CLOSED_BEFORE_RESUME);
             pump.close();
-            lanes.close();
         }
+        lanes.close(); // again, since the event that has ended the session may have gone on
     }
 
     // ---- SUBS and RESUME

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.shared;
 
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemHash;
 import java.util.List;
@@ -29,6 +30,14 @@ public final class SessionKey {
     /** Returns a new hasher, for use by one thread. */
     public ItemHash hash() {
         return new ItemHash(dialerNonce, listenerNonce);
+    }
+
+    /**
+     * Like {@link #hash}, for HELD. Its key is the same in every session if the remote peer resumes transfers, so that the sender picks the
+     * same false positives again. A prepared collision only adds one of those.
+     */
+    public ItemHash heldHash(RemotePeer remote) {
+        return remote.resumesTransfers() ? new ItemHash(new byte[0], new byte[0]) : hash();
     }
 
     /** A scan of the whole selection starts. The caller must report its end, even after a failure. */

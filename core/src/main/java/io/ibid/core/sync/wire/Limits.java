@@ -12,5 +12,8 @@ public final class Limits {
     /** Lanes 0 to 7: the live one and seven backfills. */
     public static final int LANES = 8;
 
+    /** Pieces in one STAGED: a partial entry for each lane, of at most 256 {@link Piece}s. */
+    public static final int STAGED_PIECES = LANES * 256;
+
     private Limits() {}
 }

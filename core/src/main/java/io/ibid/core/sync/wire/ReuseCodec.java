@@ -1,5 +1,6 @@
 package io.ibid.core.sync.wire;
 
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ final class ReuseCodec {
 
     static Message.Staged readStaged(ByteReader in) {
         List<Message.Run> runs = new ArrayList<>();
-        for (int left = in.count(HASH_BYTES); left > 0; left--) {
+        for (int left = count(in, "runs", SyncThreshold.REUSABLE_SEGMENTS.value()); left > 0; left--) {
             Message.Run run = new Message.Run(in.fixed32(), in.varint(Integer.MAX_VALUE), readHash(in));
             if (run.entries() == 0) {
                 throw new ProtocolException("STAGED with a run of no entries");
@@ -34,11 +35,20 @@ final class ReuseCodec {
             runs.add(run);
         }
         List<ContentHash> pieces = new ArrayList<>();
-        for (int left = in.count(HASH_BYTES); left > 0; left--) {
+        for (int left = count(in, "pieces", Limits.STAGED_PIECES); left > 0; left--) {
             pieces.add(readHash(in));
         }
         in.expectEnd();
         return new Message.Staged(runs, pieces);
+    }
+
+    private static int count(ByteReader in, String items, long max) {
+        int count = in.count(HASH_BYTES);
+        if (count > max) {
+            throw new ProtocolException(
+                    FaultCode.LIMIT, "STAGED names " + count + " " + items + ", and the limit is " + max);
+        }
+        return count;
     }
 
     private static ContentHash readHash(ByteReader in) {

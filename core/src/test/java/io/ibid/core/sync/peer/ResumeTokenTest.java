@@ -2,7 +2,9 @@ package io.ibid.core.sync.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -29,7 +31,7 @@ class ResumeTokenTest {
     private static ResumeToken token(SortedSet<QueryKey> complete) {
         SortedMap<String, Long> tags = new TreeMap<>();
         tags.put("c1", 1L);
-        return new ResumeToken(100, 7, 50, complete, tags, new TreeMap<>(), 9, null);
+        return new ResumeToken(100, 7, EvictionPosition.after(50), complete, tags, new TreeMap<>(), 9, null);
     }
 
     @Test
@@ -44,12 +46,20 @@ class ResumeTokenTest {
     }
 
     @Test
+    void a_position_among_the_evictions_of_one_commit_is_stored() {
+        EvictionPosition position = new EvictionPosition(51, new DocumentKey("cars", DocumentId.of(Value.of("c"))));
+        ResumeToken token = token(queries(2)).advanced(200, 8, position, queries(2), new TreeMap<>(), NOW);
+        assertThat(ResumeToken.decode(token.encode())).isEqualTo(token);
+        assertThat(token.asOf()).isEqualTo(50);
+    }
+
+    @Test
     void it_stays_there_while_the_others_go_on() {
         ResumeToken token = token(queries(2)).restrictedTo(new TreeSet<>(queries(1)), NOW);
-        ResumeToken later = token.advanced(200, 8, 60, queries(1), new TreeMap<>(), NOW + 1);
+        ResumeToken later = token.advanced(200, 8, EvictionPosition.after(60), queries(1), new TreeMap<>(), NOW + 1);
         assertThat(later.commit()).isEqualTo(200);
         assertThat(later.parked()).isEqualTo(token.parked()).containsOnlyKeys(query("c1"));
-        assertThat(later.advanced(300, 9, 60, queries(2), new TreeMap<>(), NOW + 2)
+        assertThat(later.advanced(300, 9, EvictionPosition.after(60), queries(2), new TreeMap<>(), NOW + 2)
                         .parked())
                 .isEmpty();
     }
@@ -72,7 +82,7 @@ class ResumeTokenTest {
     @Test
     void those_that_were_parked_first_make_room_for_others() {
         ResumeToken token = token(queries(2)).restrictedTo(new TreeSet<>(), NOW);
-        ResumeToken full = token.advanced(200, 8, 60, queries(300), new TreeMap<>(), NOW + 5)
+        ResumeToken full = token.advanced(200, 8, EvictionPosition.after(60), queries(300), new TreeMap<>(), NOW + 5)
                 .restrictedTo(new TreeSet<>(queries(44)), NOW + 6);
         assertThat(full.parked()).hasSize(SyncThreshold.PARKED_QUERIES.intValue());
         ResumeToken more = full.restrictedTo(new TreeSet<>(queries(43)), NOW + 7);

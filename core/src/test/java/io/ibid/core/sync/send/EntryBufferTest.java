@@ -6,23 +6,31 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.send.EntryBuffer.ScanPosition;
 import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class EntryBufferTest {
     private static final byte[] UNSIGNED = {};
     private static final Delta DELTA = Delta.digest(VersionVector.EMPTY.with(new Dot(1, Actor.ZERO)));
 
     private final RemoteStaging remote = new RemoteStaging();
-    private final EntryBuffer buffer = new EntryBuffer(0, new FrameWriter(0), remote);
+    private final MemoryAccount memory = MemoryAccounts.ofHeap(1 << 20).of(MemoryUse.SYNC_STAGING);
+    private final EntryBuffer buffer = new EntryBuffer(0, new FrameWriter(0), remote, memory);
 
     private static DocumentKey key(String id) {
         return new DocumentKey("cars", DocumentId.of(Value.of(id)));
@@ -75,6 +83,33 @@ class EntryBufferTest {
         assertThat(Stream.generate(() -> buffer.takeReference().index()).limit(3))
                 .containsExactly(1, 2, 0);
         assertThat(buffer.isEmpty()).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 2, 0, true", "false, 2, 1, false", "true, 64, 0, true", "true, 64, 1, false"})
+    void a_run_is_compared_only_within_the_limit_which_is_lower_without_memory(
+            boolean isExhausted, int entries, int shortBy, boolean isReused) {
+        offer("a", "b", "c");
+        scan("a");
+        long entryBytes = memory.usedBytes();
+        long others = isExhausted ? memory.freeBytes() : 0;
+        memory.reserve(others);
+        try (Tuning.Scope scope = Tuning.production()
+                .with(SyncThreshold.COMPARED_RUN_BYTES, entries * entryBytes - shortBy)
+                .install()) {
+            scan("b", "c");
+        }
+        assertThat(buffer.hasReference()).isEqualTo(isReused);
+        assertThat(memory.usedBytes()).isEqualTo(others);
+    }
+
+    @Test
+    void the_end_of_the_session_frees_the_entries_that_are_being_compared() {
+        offer("a", "b", "c");
+        scan("a", "b");
+        assertThat(memory.usedBytes()).isPositive();
+        buffer.close();
+        assertThat(memory.usedBytes()).isZero();
     }
 
     @Test

@@ -3,8 +3,10 @@ package io.ibid.core.sync.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -58,6 +60,23 @@ class ReuseTest {
         assertThat(HexFormat.of().formatHex(writer.take())).isEqualTo(frame);
         assertThat(FrameTest.read(FrameTest.greeted(), HexFormat.of().parseHex(frame)))
                 .isEqualTo(messages);
+    }
+
+    private static List<Message> readStaged(int runs, int pieces) {
+        ContentHash hash = new ContentHash(1, 2);
+        FrameWriter writer = FrameTest.greeting();
+        writer.add(new Message.Staged(
+                Collections.nCopies(runs, new Message.Run(3, 4, hash)), Collections.nCopies(pieces, hash)));
+        return FrameTest.read(FrameTest.greeted(), writer.take());
+    }
+
+    @Test
+    void staged_may_name_runs_and_pieces_up_to_their_limits() {
+        int runs = SyncThreshold.REUSABLE_SEGMENTS.intValue();
+        assertThat(readStaged(runs, Limits.STAGED_PIECES)).hasSize(1);
+        assertThatThrownBy(() -> readStaged(runs + 1, 0)).hasMessageContaining("2049 runs, and the limit is 2048");
+        assertThatThrownBy(() -> readStaged(0, Limits.STAGED_PIECES + 1))
+                .hasMessageContaining("2049 pieces, and the limit is 2048");
     }
 
     @Test
