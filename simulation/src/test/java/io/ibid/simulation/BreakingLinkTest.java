@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lists that precede a transfer (evictions, HELD, reconciliation) may be longer than a session, and starve neither direction. */
 @Tag("slow")
@@ -181,6 +183,20 @@ class BreakingLinkTest extends SessionScene {
         awaitWithin(2 * DOCUMENTS * DOCUMENT_BYTES, () -> hasAll(device, open));
     }
 
+    @Test
+    void a_sender_of_an_earlier_release_is_told_of_all_evictions_at_once() {
+        start(Link.FAST, OPEN_ORDERS);
+        server.die(false);
+        server.release = Release.V0_2_0;
+        lab.start(server, List.of());
+        List<String> closed = insertOrders(device, 300, 0, 1);
+        List<String> open = insertOrders(server, 300, 1, 1);
+        sync();
+        evict(closed);
+        evict(open);
+        awaitWithin(1, () -> hasAll(device, open));
+    }
+
     @ParameterizedTest
     @EnumSource
     void more_evictions_than_a_session_reports_are_found_by_comparing(Link kind) {
@@ -276,14 +292,18 @@ class BreakingLinkTest extends SessionScene {
     }
 
     /** The reconciliation outlasts the sessions, and the device's disk is still busy with a batch when each of them ends. */
-    @Test
-    void a_progressive_backfill_resumes_within_documents_that_the_device_has() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_progressive_backfill_resumes_within_documents_that_the_device_has(boolean hasEvicted) {
         isProgressive = true;
         start(Link.SLOW, OPEN_ORDERS);
-        insertOrders(server, 600, 1, 1);
+        List<String> held = insertOrders(server, 600, 1, 1);
         List<String> added = insertOrders(server, 600, 0, 1);
         sync();
         lab.unsubscribe(device, OPEN_ORDERS);
+        if (hasEvicted) {
+            evict(held.subList(0, 10));
+        }
         lab.subscribe(device, SHOP_ORDERS);
         awaitOverSmallSessions(2 * 1_200 * DOCUMENT_BYTES, () -> {
             lab.begin(device, t -> Lab.insert(t, "notes", "busy", "text", text(8)));

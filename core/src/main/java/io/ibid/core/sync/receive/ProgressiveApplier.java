@@ -103,8 +103,12 @@ final class ProgressiveApplier {
         context.registry().progressiveSync().start(context.sender(), keys);
         ResumeToken token = tokens.withPartial(lane.progressAfter(batch.getLast(), keys));
         StagedUnit staged = writer.prepare(batch, 0, token);
+        context.registry().batchStarted(context.sender());
         writer.submit(staged, head -> head.unit(staged, staged.refusals()), decided -> {
             boolean isApplied = UnitWriter.isApplied(decided);
+            context.registry()
+                    .batchEnded(
+                            context.sender(), !isApplied && context.session().isEnded());
             if (isApplied || context.session().isEnded()) {
                 batch.forEach(Segment::discard);
             }

@@ -191,14 +191,12 @@ final class ReceiveLanes {
     /**
      * Takes out the backfills that another session can resume: those on open lanes, and those in a unit that is not committed.
      *
-     * @param isWriting whether the writer has the unit or a progressive batch. Its outcome is unknown, so neither the unit's backfills nor a
-     *     progressive one are kept.
+     * @param isWriting whether the writer may have the unit. Its outcome is unknown, so its backfills are not kept
      */
     List<InterruptedLane> interruptBackfills(boolean isWriting) {
         List<InterruptedLane> interrupted = new ArrayList<>();
         for (ReceiveLane lane : backfills()) {
-            InterruptedLane backfill =
-                    isWriting && lane.isProgressive() ? null : lane.interrupt(queries.keysOf(lane.queries()));
+            InterruptedLane backfill = lane.interrupt(queries.keysOf(lane.queries()));
             if (backfill != null) {
                 interrupted.add(backfill);
             }

@@ -122,11 +122,9 @@ public final class Receiver {
     /** Loads the resume token and the evictions since then, and sends SUBS and RESUME. */
     public void start() {
         phase = phase.transitionTo(Phase.PREPARING, this);
-        ReceiverRegistry registry = context.registry();
-        registry.sessionStarted(context.sender(), context.session());
-        if (registry.isApplying(context.sender())
-                && !registry.progressiveSync().queriesFrom(context.sender()).isEmpty()) {
-            // The checkpoint of the last session's progressive batch reaches the token with its commit.
+        context.registry().sessionStarted(context.sender(), context.session());
+        if (context.registry().isApplyingBatch(context.sender())) {
+            // Where the backfill resumes depends on the outcome.
             context.afterPendingWrites(this::prepareResume);
         } else {
             prepareResume();

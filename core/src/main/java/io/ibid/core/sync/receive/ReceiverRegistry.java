@@ -36,6 +36,9 @@ public final class ReceiverRegistry {
     /** The sender of each write in flight. A write may outlast its session. */
     private final List<StoreId> writing = new ArrayList<>();
 
+    /** The sender of each progressive batch among those. */
+    private final List<StoreId> batches = new ArrayList<>();
+
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
     public ReceiverRegistry(Env env, SyncConfig config, TokenCache tokens, ProgressiveSync progressiveSync) {
@@ -106,6 +109,22 @@ public final class ReceiverRegistry {
     /** Whether changes of this sender are being committed, for a running or an ended session. */
     public boolean isApplying(StoreId sender) {
         return writing.contains(sender);
+    }
+
+    void batchStarted(StoreId sender) {
+        batches.add(sender);
+    }
+
+    /** @param isLost whether its session has ended without applying it, so that the checkpoint of its lane is untrue */
+    void batchEnded(StoreId sender, boolean isLost) {
+        batches.remove(sender);
+        if (isLost) {
+            interrupted.restartBackfills();
+        }
+    }
+
+    boolean isApplyingBatch(StoreId sender) {
+        return batches.contains(sender);
     }
 
     // ---- interrupted transfers

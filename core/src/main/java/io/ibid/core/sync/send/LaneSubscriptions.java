@@ -17,7 +17,6 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -60,15 +59,13 @@ final class LaneSubscriptions {
         index(List.copyOf(byId.values()));
     }
 
-    /** Returns those of the subscriptions that the lane has carried. */
-    List<RemoteSubscription> removeAll(List<Long> ids) {
-        Map<Boolean, List<RemoteSubscription>> byRemoval =
-                all.stream().collect(Collectors.partitioningBy(subscription -> ids.contains(subscription.id())));
-        List<RemoteSubscription> removed = byRemoval.getOrDefault(true, List.of());
-        if (!removed.isEmpty()) {
-            index(List.copyOf(byRemoval.getOrDefault(false, List.of())));
+    void removeAll(List<Long> ids) {
+        List<RemoteSubscription> kept = all.stream()
+                .filter(subscription -> !ids.contains(subscription.id()))
+                .toList();
+        if (kept.size() < all.size()) {
+            index(kept);
         }
-        return removed;
     }
 
     private void index(List<RemoteSubscription> subscriptions) {
@@ -332,7 +329,7 @@ final class LaneSubscriptions {
     long baseCommit(String collection, Record record) {
         long base = NOT_SELECTED;
         for (RemoteSubscription subscription : on(collection)) {
-            if (!subscription.isReconciling() && subscription.since() > base && subscription.selects(record)) {
+            if (subscription.since() > base && subscription.selects(record)) {
                 base = subscription.since();
             }
         }

@@ -126,12 +126,6 @@ final class SendLane {
         rewindTo(subscriptions.hasReopenedCollection() ? 0 : reconciledAt);
     }
 
-    void removeSubscriptions(List<Long> ids) {
-        if (subscriptions.removeAll(ids).stream().anyMatch(RemoteSubscription::isReconciling)) {
-            rewindTo(subscriptions.since()); // the scan has left such documents to that reconciliation
-        }
-    }
-
     /** Applies until the next CUT. */
     void skipTombstonesBefore(long hour) {
         oldestTombstoneHour = hour;

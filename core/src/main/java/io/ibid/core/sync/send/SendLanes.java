@@ -124,7 +124,7 @@ final class SendLanes {
     }
 
     void removeSubscriptions(List<Long> ids) {
-        all.forEach(lane -> lane.removeSubscriptions(ids));
+        all.forEach(lane -> lane.subscriptions().removeAll(ids));
     }
 
     /** Records that the remote peer has evicted the document, and sends the document again if a subscription still selects it. */
