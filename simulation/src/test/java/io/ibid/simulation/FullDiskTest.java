@@ -12,7 +12,7 @@ import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.session.Interceptor;
-import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;

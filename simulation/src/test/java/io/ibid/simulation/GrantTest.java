@@ -19,7 +19,7 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.session.Interceptor;
-import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.sync.peer.RoutingFields;
-import io.ibid.core.sync.peer.SubscriptionQuota;
+import io.ibid.core.sync.subscription.RoutingFields;
+import io.ibid.core.sync.subscription.SubscriptionQuota;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;

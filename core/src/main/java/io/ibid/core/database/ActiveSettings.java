@@ -10,7 +10,7 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.sync.SyncEngine;
-import io.ibid.core.sync.shared.InitialSync;
+import io.ibid.core.sync.progress.InitialSync;
 
 /** Puts the system parameters into effect: derives the settings of statements, and updates the parts that keep a copy of a parameter. */
 final class ActiveSettings {

@@ -6,7 +6,7 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.threshold.StoreThreshold;
 
 /**

@@ -7,7 +7,7 @@ import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.sync.SyncEngine;
-import io.ibid.core.sync.peer.StoredTokens;
+import io.ibid.core.sync.progress.StoredTokens;
 import io.ibid.core.threshold.StoreThreshold;
 import org.slf4j.Logger;
 

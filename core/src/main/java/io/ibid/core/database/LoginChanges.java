@@ -13,7 +13,7 @@ import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.decision.LoginDecision;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.sync.shared.Deliveries;
+import io.ibid.core.sync.progress.Deliveries;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;

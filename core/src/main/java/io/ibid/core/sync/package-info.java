@@ -62,16 +62,18 @@
  *
  * <h2>Code</h2>
  *
- * <p>{@link io.ibid.core.sync.SyncEngine} is the entry point. This package manages connections: {@code SessionRegistry} owns the sessions,
- * a {@code Dialer} reconnects after a {@code ReconnectBackoff}, and {@code Admission} rejects unwanted sessions. Each subpackage uses only
- * those after it in this list:
+ * <p>{@link io.ibid.core.sync.SyncEngine} is the entry point. Each subpackage uses only those after it in this list:
  *
  * <ul>
+ *   <li>{@code connection}: dialing, backoff, and which sessions exist
  *   <li>{@code status}: the system collections that show the state of sync
  *   <li>{@code session}: the handshake, keepalive and message dispatch of one link
  *   <li>{@code receive}, {@code send}: the two directions
- *   <li>{@code shared}: the state that sessions and directions share
- *   <li>{@code peer}: remote peers, with their permissions and {@link io.ibid.core.sync.peer.PeerProgress progress}
+ *   <li>{@code context}: what the two directions are given
+ *   <li>{@code progress}: resume tokens, and what each remote peer has acknowledged
+ *   <li>{@code setaside}: documents that do not sync with a remote peer
+ *   <li>{@code subscription}: our queries, and those of remote peers
+ *   <li>{@code peer}: the identity and permissions of a remote peer
  *   <li>{@code wire}: messages and their encoding, and how to add a message type
  *   <li>{@code reconcile}: set reconciliation
  * </ul>

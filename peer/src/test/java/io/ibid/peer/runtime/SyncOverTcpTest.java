@@ -80,7 +80,7 @@ class SyncOverTcpTest {
     @Test
     @Tag("slow")
     void whoever_dials_the_port_of_another_program_is_told_so_once() throws Exception {
-        try (LogLines log = new LogLines("io.ibid.core.sync.Dialer");
+        try (LogLines log = new LogLines("io.ibid.core.sync.connection.Dialer");
                 ServerSocket program = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
                 OpenDatabase lost = open("t")) {
             lost.sync().start(List.of(), List.of("127.0.0.1:" + program.getLocalPort()));

@@ -419,7 +419,7 @@ class TransportThresholdTest {
             assertThat(requests).as("a second connection").isEmpty();
             try (Tuning.Scope impatient =
                             production.with(CONNECTION_APPROVAL_MS, 10).install();
-                    LogLines log = new LogLines("io.ibid.core.sync.Dialer")) {
+                    LogLines log = new LogLines("io.ibid.core.sync.connection.Dialer")) {
                 busy.sync().stop();
                 busy.sync().start(List.of(), asking.sync().listening());
                 log.await("the connection ended during the handshake", 1);

@@ -20,7 +20,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.simulation.machine.SimulatedBlobs;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.machine.SimulatedSignatures;

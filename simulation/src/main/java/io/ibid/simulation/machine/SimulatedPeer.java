@@ -28,7 +28,7 @@ import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.session.Interceptor;
-import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;

@@ -23,7 +23,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.population.Wish;

@@ -2,7 +2,7 @@ package io.ibid.simulation.workload;
 
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
-import io.ibid.core.sync.peer.Subscriptions;
+import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Claims;

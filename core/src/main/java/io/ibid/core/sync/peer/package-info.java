@@ -1,10 +1,6 @@
 /**
- * What this database knows about remote peers, across sessions.
- *
- * <p>{@link io.ibid.core.sync.peer.RemotePeer} is what a peer's HELLO states, and {@link io.ibid.core.sync.peer.Access} what the peer may
- * read and write. {@link io.ibid.core.sync.peer.PeerProgress} holds its position in both directions, and {@link
- * io.ibid.core.sync.peer.PeerRegistry} stores and expires those. {@link io.ibid.core.sync.peer.Subscriptions} is what this database asks of
- * remote peers, and a {@link io.ibid.core.sync.peer.ResumeToken} states how much of that has arrived.
+ * Who a remote peer is. {@link io.ibid.core.sync.peer.RemotePeer} is what its HELLO states, and {@link
+ * io.ibid.core.sync.peer.Access} what it may read and write.
  */
 @NullMarked
 package io.ibid.core.sync.peer;

@@ -6,7 +6,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.Access;
-import io.ibid.core.sync.peer.EvictionPosition;
+import io.ibid.core.sync.progress.EvictionPosition;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;

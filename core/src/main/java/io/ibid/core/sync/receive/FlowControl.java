@@ -2,7 +2,7 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
-import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.Message;

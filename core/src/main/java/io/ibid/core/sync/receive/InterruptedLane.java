@@ -1,6 +1,6 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.peer.QueryKey;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;
 import java.util.Collections;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.ByLane;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;

@@ -9,7 +9,7 @@ import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.context.SyncConfig;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.function.Consumer;

@@ -5,7 +5,7 @@ import io.ibid.core.store.image.ChangeScan;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.shared.Selection;
+import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;

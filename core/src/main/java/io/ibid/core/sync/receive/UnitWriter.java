@@ -3,7 +3,7 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.image.SidePut;
-import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.progress.ResumeToken;
 import java.util.List;
 import java.util.function.Consumer;
 

@@ -7,7 +7,7 @@ import io.ibid.core.store.read.RecordScan;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.reconcile.ItemHash;
-import io.ibid.core.sync.shared.Selection;
+import io.ibid.core.sync.subscription.Selection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;

@@ -4,7 +4,7 @@ import io.ibid.core.auth.Rules;
 import io.ibid.core.relay.Handover;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.peer.ResumeToken;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;

@@ -8,7 +8,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.shared.Selection;
+import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;

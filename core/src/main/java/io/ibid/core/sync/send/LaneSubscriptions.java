@@ -3,7 +3,7 @@ package io.ibid.core.sync.send;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.shared.QueryTable;
+import io.ibid.core.sync.subscription.QueryTable;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.ArrayList;

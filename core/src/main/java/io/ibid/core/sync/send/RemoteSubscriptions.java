@@ -5,7 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.shared.QueryTable;
+import io.ibid.core.sync.subscription.QueryTable;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;

@@ -12,7 +12,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.shared.Deliveries;
+import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;

@@ -7,7 +7,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.send.IndexedBackfill.Shortlist;
 import io.ibid.core.sync.send.SendStream.Delivery;
-import io.ibid.core.sync.shared.RecentChanges;
+import io.ibid.core.sync.context.RecentChanges;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;

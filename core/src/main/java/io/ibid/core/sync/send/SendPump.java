@@ -4,7 +4,7 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.read.Published;
-import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;

@@ -15,7 +15,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.send.EntryBuffer.ScanPosition;
-import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;

@@ -8,7 +8,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.shared.SyncHost;
+import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.session;
 
 import io.ibid.core.store.Writer;
-import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.wire.Message;
 import org.jspecify.annotations.Nullable;
 

@@ -4,7 +4,7 @@ import io.ibid.core.channel.SideChannel;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.receive.ReceiverRegistry;
-import io.ibid.core.sync.shared.SessionContext;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
 

@@ -9,7 +9,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.send.BacklogEstimate;
-import io.ibid.core.sync.shared.Selection;
+import io.ibid.core.sync.subscription.Selection;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;

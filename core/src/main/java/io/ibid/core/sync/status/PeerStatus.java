@@ -4,7 +4,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.peer.PeerProgress;
+import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.send.BacklogEstimate;

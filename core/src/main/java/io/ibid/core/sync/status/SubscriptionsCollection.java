@@ -7,7 +7,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.sync.peer.Subscriptions;
+import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;

@@ -1,6 +1,6 @@
 package io.ibid.core.sync.status;
 
-import io.ibid.core.sync.peer.Traffic;
+import io.ibid.core.sync.progress.Traffic;
 import io.ibid.core.sync.session.Session;
 import java.util.Collection;
 

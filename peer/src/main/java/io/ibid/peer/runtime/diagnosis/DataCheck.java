@@ -7,7 +7,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.peer.SetAsideList;
+import io.ibid.core.sync.setaside.SetAsideList;
 import io.ibid.core.sync.status.SyncFacts.Neighbour;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.StoreThreshold;

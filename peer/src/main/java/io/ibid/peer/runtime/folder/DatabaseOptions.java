@@ -11,7 +11,7 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.core.sync.shared.SyncConfig;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.transport.SharedKey;

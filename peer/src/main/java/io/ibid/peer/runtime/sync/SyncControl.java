@@ -11,7 +11,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.store.read.SystemCollection;
-import io.ibid.core.sync.peer.Subscriptions;
+import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.value.Value;

@@ -1,0 +1,34 @@
+package io.ibid.core.error;
+
+import io.ibid.core.env.Logs;
+import org.slf4j.Logger;
+
+/** A phase of a state machine that knows which phases may follow it. Its owner writes {@code phase = phase.transitionTo(NEXT, this)}. */
+public interface CheckedPhase<P extends CheckedPhase<P>> {
+    Logger LOG = Logs.of(CheckedPhase.class);
+
+    boolean canBecome(P next);
+
+    /** Whether the machine moves with every change that syncs. Such moves are logged at TRACE, because DEBUG goes to the log files. */
+    default boolean isOnHotPath() {
+        return false;
+    }
+
+    /**
+     * Checks and logs the move, and returns the next phase.
+     *
+     * @param owner the state machine, whose {@code toString} goes into the log and into the error
+     * @throws AssertionError if the move is illegal, which is a bug here and never the remote peer's fault
+     */
+    default P transitionTo(P next, Object owner) {
+        if (!canBecome(next)) {
+            throw new AssertionError("illegal transition from " + this + " to " + next + ": " + owner);
+        }
+        if (isOnHotPath()) {
+            LOG.trace("{} -> {}", owner, next);
+        } else {
+            LOG.debug("{} -> {}", owner, next);
+        }
+        return next;
+    }
+}

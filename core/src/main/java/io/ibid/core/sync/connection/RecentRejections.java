@@ -1,0 +1,73 @@
+package io.ibid.core.sync.connection;
+
+import static io.ibid.core.threshold.DiagnosisThreshold.REJECTIONS;
+import static io.ibid.core.threshold.DiagnosisThreshold.REJECTION_REPORTED_MS;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.sync.status.Rejection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The last failure of each remote peer that has tried to connect to this one. A rejected peer keeps retrying, so a failure that does not
+ * recur is forgotten. Loop only.
+ */
+public final class RecentRejections {
+    private record Entry(Rejection rejection, long atMs) {}
+
+    private final Clock clock;
+
+    /** By the peer's key, or by its host if the key is unknown; oldest first. */
+    private final SequencedMap<String, Entry> entries = new LinkedHashMap<>();
+
+    private Predicate<PeerKey> mesh = peer -> false;
+
+    RecentRejections(Clock clock) {
+        this.clock = clock;
+    }
+
+    /** @param address ends with a colon and the port */
+    public void add(String address, @Nullable PeerKey peer, ConnectionFailure failure) {
+        Rejection rejection = new Rejection(host(address), peer, failure);
+        entries.putLast(peer == null ? rejection.host() : peer.toString(), new Entry(rejection, clock.monotonicMs()));
+        if (REJECTIONS.isExceededBy(entries.size())) {
+            entries.pollFirstEntry();
+        }
+    }
+
+    /** Forgets the failures of a peer that was admitted, and those of its host that identified nobody. */
+    void onAdmitted(String address, PeerKey peer) {
+        entries.remove(peer.toString());
+        entries.remove(host(address));
+    }
+
+    /** A peer that found no room here is content with a link to another, so this forgets it once it is, or has just been, in the mesh. */
+    public void onMeshChanged(Predicate<PeerKey> isInMesh) {
+        Predicate<PeerKey> wasInMesh = mesh;
+        mesh = isInMesh;
+        entries.values().removeIf(entry -> {
+            PeerKey peer = entry.rejection().peer();
+            return peer != null
+                    && entry.rejection().failure().kind() == ConnectionFailure.Kind.AT_CAPACITY
+                    && (wasInMesh.test(peer) || isInMesh.test(peer));
+        });
+    }
+
+    public List<Rejection> list() {
+        long nowMs = clock.monotonicMs();
+        entries.values().removeIf(entry -> REJECTION_REPORTED_MS.isExceededBy(nowMs - entry.atMs()));
+        return entries.values().stream().map(Entry::rejection).toList();
+    }
+
+    /** A WebSocket's address begins with {@code ws} and a blank. */
+    private static String host(String address) {
+        int port = address.lastIndexOf(':');
+        String host = port < 0 ? address : address.substring(0, port);
+        return host.substring(host.indexOf(' ') + 1);
+    }
+}

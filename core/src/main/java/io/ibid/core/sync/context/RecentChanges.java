@@ -1,0 +1,99 @@
+package io.ibid.core.sync.context;
+
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.image.ChangeEntry;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.PlainFields;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.RecentShapes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the tail of the change index, as far as it consists of small commits, for all senders of a database. A sender that is caught up
+ * finds the next edit here, without opening a scan of the index. Unlike the index, the cache may name a document more than once. Loop only.
+ */
+public final class RecentChanges {
+    private List<ChangeEntry> entries = new ArrayList<>();
+
+    // The entries are those of the commits in the range (from, upTo].
+    private long from;
+    private long upTo;
+
+    /** The documents of the newest commit that a sender has converted. */
+    private final Map<DocumentKey, PlainFields> converted = new TreeMap<>();
+
+    /** Adds a published commit. */
+    public void add(Commit commit) {
+        converted.clear();
+        if (commit.id() != upTo + 1) {
+            restartAfter(commit.id() - 1);
+        }
+        List<ChangeEntry> more = commit.isLarge() ? null : entriesOf(commit);
+        if (more == null || SyncThreshold.RECENT_CHANGES.isExceededBy(entries.size() + more.size())) {
+            restartAfter(commit.id());
+        } else {
+            entries.addAll(more);
+            upTo = commit.id();
+        }
+    }
+
+    private void restartAfter(long commit) {
+        entries = new ArrayList<>();
+        from = commit;
+        upTo = commit;
+    }
+
+    /** In the order of the index; null when there are too many. */
+    private static @Nullable List<ChangeEntry> entriesOf(Commit commit) {
+        TreeMap<DocumentKey, ChangeEntry> sorted = new TreeMap<>();
+        for (Touch touch : commit.touched()) {
+            if (SyncThreshold.RECENT_CHANGES.isReachedBy(sorted.size())) {
+                return null;
+            }
+            sorted.put(touch.key(), new ChangeEntry(commit.id(), touch.key(), touch.evicted(), touch.origin()));
+        }
+        return List.copyOf(sorted.values());
+    }
+
+    /** Whether the cache holds every change after the commit, up to exactly this head. */
+    public boolean covers(long after, long head) {
+        return from <= after && head == upTo;
+    }
+
+    /** Like {@link PlainFields#of}, but converts a small document of the newest commit only once for all senders. */
+    public @Nullable PlainFields plainFields(Record record, RecentShapes shapes) {
+        boolean isShared = record.commit() == upTo
+                && from < upTo
+                && !QueryThreshold.RECENT_RECORD_BYTES.isExceededBy(record.sizeBytes());
+        return isShared
+                ? converted.computeIfAbsent(record.key(), key -> PlainFields.of(record, shapes))
+                : PlainFields.of(record, shapes);
+    }
+
+    /** The last commit before the document's first change after this commit; the commit itself if the cache does not tell. */
+    public long unchangedUpTo(DocumentKey key, long commit) {
+        return commit < from
+                ? commit
+                : after(commit).stream()
+                        .filter(entry -> entry.key().equals(key))
+                        .mapToLong(entry -> entry.commit() - 1)
+                        .findFirst()
+                        .orElse(commit);
+    }
+
+    /** A view of the entries after the commit, in the order of the index. */
+    public List<ChangeEntry> after(long commit) {
+        int first = entries.size();
+        while (first > 0 && entries.get(first - 1).commit() > commit) {
+            first--;
+        }
+        return entries.subList(first, entries.size());
+    }
+}

@@ -1,0 +1,62 @@
+package io.ibid.core.sync.context;
+
+import io.ibid.core.env.LinkProfile;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.wire.FaultCode;
+import io.ibid.core.sync.wire.Message;
+import java.util.List;
+
+/** What a sender or receiver can ask of its session. Loop only. */
+public interface SessionContext {
+
+    /**
+     * Runs the body, unless the session has ended, and then flushes the messages that it queued. A protocol violation or an unreadable store
+     * ends the session. Every timer and completion callback of a direction must go through here.
+     */
+    void event(Runnable body);
+
+    /** Queues a message. It is sent at the end of the current event, or earlier if the frame is full. */
+    void send(Message message);
+
+    LinkProfile profile();
+
+    /** Whether the database has so many sessions that it cannot afford an empty unit for each of them after every commit. */
+    boolean isCrowded();
+
+    /** How far the remote peer may be ahead of what we have staged. */
+    default long creditBytes(SyncConfig config) {
+        return Math.min(config.creditBytes(), profile().creditBytes());
+    }
+
+    /** The most bytes that the next piece of a backfill may have. If it is 0, the session wakes the sender once there is room. */
+    int bulkAllowance();
+
+    /** As {@link #bulkAllowance}, for a large unit of the live lane, which goes first. */
+    int liveAllowance();
+
+    /** Counts a piece that was sent against {@link #bulkAllowance}. */
+    void onBulkSent(int bytes);
+
+    /** Runs the task once all that was sent so far has arrived, and all that the remote peer had sent by then. */
+    void afterRoundTrip(Runnable task);
+
+    /** The bytes that the link has accepted but not sent yet. */
+    long queuedBytes();
+
+    /** The remote peer has older versions of these documents. Has the sender send what it lacks, whatever it subscribes to. */
+    void enqueueRepairs(List<Message.NeededDocument> behind);
+
+    /** Has the sender send these documents, whatever the remote peer subscribes to. */
+    void enqueueSurplus(List<DocumentKey> documents);
+
+    /** Has the receiver report again that these documents were evicted here. */
+    void reportEvicted(List<DocumentKey> documents);
+
+    /** Sends an ERROR and ends the session. */
+    void fail(FaultCode code, String text);
+
+    /** Sends an ERROR and ends the session. Whichever peer dialed waits about {@code retryAfterMs} or more before it reconnects. */
+    void fail(FaultCode code, String text, long retryAfterMs);
+
+    boolean isEnded();
+}

@@ -1,0 +1,385 @@
+package io.ibid.core.sync.progress;
+
+import io.ibid.core.crdt.Delta;
+import io.ibid.core.crdt.Known;
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.decision.DeliveryStatus;
+import io.ibid.core.store.decision.ReleaseDecision;
+import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.image.LocalStateTable;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.setaside.SetAside;
+import io.ibid.core.sync.setaside.SetAsideIndex;
+import io.ibid.core.sync.setaside.SetAsideList;
+import io.ibid.core.sync.wire.EntryBounds;
+import io.ibid.core.sync.wire.SetAsideReason;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Tracks where this store's changes have arrived, so that EVICT retains only what is undelivered, and releases retained documents. A change
+ * is delivered when a server has it or, where it goes to no server, any remote peer. See docs/reference/delivery.md.
+ *
+ * <p>Loop only, except the methods of {@link DeliveryStatus} and those marked "any thread".
+ */
+public final class Deliveries implements DeliveryStatus {
+    private static final Logger log = Logs.of(Deliveries.class);
+
+    /** The local state that holds {@link #savedScopes}. */
+    private static final String NAMESPACE = "sync";
+
+    private static final String WITHHELD = "withheld from servers";
+
+    private final boolean isServer;
+    private final SetAsideIndex setAside;
+    private final Clock clock;
+    private final Writer writer;
+    private final Map<PeerKey, Receipt> receipts = new ConcurrentSkipListMap<>();
+    private volatile SyncScopes scopes = new SyncScopes(new TreeMap<>());
+    private volatile boolean areScopesSet;
+
+    /**
+     * The scopes that withhold a collection from servers, now or at a server's last acknowledgement. They are stored, because after a
+     * restart that acknowledgement proves nothing about these collections. Null if none were stored.
+     */
+    private volatile @Nullable SyncScopes savedScopes;
+
+    /** No later commit has left this store. Unlimited while there is a session. */
+    private volatile long exposedUpTo;
+
+    private boolean isChangingUser;
+
+    // These only ever become true.
+    private volatile boolean expectsUpstream;
+    private volatile boolean expectsRemotePeer;
+    private volatile boolean expectsServer;
+
+    /**
+     * A remote peer has acknowledged our changes up to a commit, as far as it wanted them and our scopes let them through.
+     *
+     * @param wanted callable by any thread
+     */
+    private record Receipt(
+            StoreId store, boolean isServer, long commit, Predicate<Record> wanted, SyncScopes scopes, long wallMs) {
+        boolean covers(Record record, long upTo) {
+            return upTo <= commit && scopes.of(record.key().collection()).admits(isServer) && wanted.test(record);
+        }
+    }
+
+    /** @param opened the store as it was opened */
+    public Deliveries(boolean isServer, Clock clock, Writer writer, Published opened, SetAsideIndex setAside) {
+        this.isServer = isServer;
+        this.clock = clock;
+        this.writer = writer;
+        this.setAside = setAside;
+        this.savedScopes = loadScopes(opened);
+        this.exposedUpTo = opened.commitId();
+        List<Acknowledgement> saved = opened.acknowledgements();
+        expectsRemotePeer = !saved.isEmpty()
+                || !opened.tokens().isEmpty()
+                || opened.retained().count() > 0;
+        for (Acknowledgement row : saved) {
+            // What other peers wanted is not stored, so their acknowledgements prove nothing about a single document.
+            if (row.isFormerServer()) {
+                expectServer();
+            } else if (row.isServer()) {
+                expectServer();
+                receipts.put(
+                        PeerKey.of(row.peerKey()),
+                        new Receipt(
+                                row.storeId(),
+                                true,
+                                row.commit(),
+                                any -> true,
+                                Objects.requireNonNullElse(savedScopes, scopes),
+                                clock.wallMs()));
+            }
+        }
+    }
+
+    private Receipt receipt(StoreId store, boolean ofServer, long commit, Predicate<Record> wanted) {
+        return new Receipt(store, ofServer, commit, wanted, scopes, clock.wallMs());
+    }
+
+    // ---- who is expected to get the changes
+
+    /** Any thread. This store listens, dials or subscribes, so its changes are meant to sync. */
+    public void expectRemotePeer() {
+        expectsRemotePeer = true;
+    }
+
+    /** Any thread. This store has a server, even if it has not reached it yet. */
+    public void expectServer() {
+        expectsServer = true;
+        expectsRemotePeer = true;
+    }
+
+    /** Any thread. This store is a regional server's. Its devices count their changes as delivered, so it must pass those on too. */
+    public void expectUpstream() {
+        expectsUpstream = true;
+        expectServer();
+    }
+
+    /** Whether what the remote peer acknowledges can count as delivered. */
+    private boolean deliversTo(RemotePeer remote) {
+        return !isServer || remote.isUpstream();
+    }
+
+    public void restrictTo(SyncScopes next) {
+        scopes = next;
+        areScopesSet = true;
+        // Without stored scopes, those of an earlier acknowledgement stay unknown until the next one.
+        if (!isServer && knowsScopes()) {
+            saveScopes();
+        }
+    }
+
+    /** The last session has ended, at this commit. */
+    public void parted(long commit) {
+        exposedUpTo = Math.min(exposedUpTo, commit);
+    }
+
+    @Override
+    public boolean mayHaveLeft(long commit) {
+        return commit <= exposedUpTo;
+    }
+
+    public void met(RemotePeer remote) {
+        exposedUpTo = Long.MAX_VALUE;
+        expectRemotePeer();
+        if (remote.isServer()) {
+            expectServer();
+        }
+        Receipt known = receipts.get(remote.peerKey());
+        if (deliversTo(remote) && (known == null || !known.store.equals(remote.storeId()))) {
+            receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), 0, any -> false));
+        }
+    }
+
+    // ---- what they have acknowledged
+
+    /** @param wanted the documents that the acknowledgement covers; callable by any thread */
+    public void acknowledged(RemotePeer remote, long commit, Predicate<Record> wanted) {
+        if (deliversTo(remote)) {
+            receipts.put(remote.peerKey(), receipt(remote.storeId(), remote.isServer(), commit, wanted));
+            if (remote.isServer()) {
+                saveScopes();
+            }
+        }
+    }
+
+    private void saveScopes() {
+        SortedMap<String, SyncScope> withheld = new TreeMap<>();
+        Stream<SyncScopes> acknowledged =
+                receipts.values().stream().filter(Receipt::isServer).map(Receipt::scopes);
+        Stream.concat(acknowledged, Stream.of(scopes))
+                .forEach(each -> each.byCollection().forEach((collection, scope) -> {
+                    if (!scope.admits(true)) {
+                        withheld.put(collection, scope);
+                    }
+                }));
+        SyncScopes next = new SyncScopes(withheld);
+        if (!next.equals(savedScopes)) {
+            savedScopes = next;
+            Value.Struct.Builder names = Value.Struct.builder();
+            withheld.forEach((collection, scope) -> names.put(collection, Value.of(scope.name())));
+            List<SidePut> puts = List.of(LocalStateTable.put(NAMESPACE, WITHHELD, names.build()));
+            writer.submit(head -> head.localState(puts), decided -> {
+                if (decided instanceof Decided.Failed) {
+                    savedScopes = null; // the next acknowledgement saves them again
+                }
+            });
+        }
+    }
+
+    private static @Nullable SyncScopes loadScopes(Published opened) {
+        if (!(LocalStateTable.get(opened.image().snapshot(), NAMESPACE, WITHHELD) instanceof Value.Struct names)) {
+            return null;
+        }
+        SortedMap<String, SyncScope> withheld = new TreeMap<>();
+        for (int i = 0; i < names.size(); i++) {
+            if (names.value(i) instanceof Value.Text(String scope)) {
+                withheld.put(names.name(i), SyncScope.valueOf(scope));
+            }
+        }
+        return new SyncScopes(withheld);
+    }
+
+    @Override
+    public boolean knowsScopes() {
+        return savedScopes != null
+                || receipts.values().stream().noneMatch(receipt -> receipt.isServer && receipt.commit > 0);
+    }
+
+    @Override
+    public boolean isLocal(String collection) {
+        SyncScopes known = areScopesSet ? scopes : Objects.requireNonNullElse(savedScopes, scopes);
+        return !isExpected(collection) || known.of(collection) == SyncScope.LOCAL_PEER_ONLY;
+    }
+
+    /** Drops the receipts that are older than this, except those of servers. */
+    public void expire(long keptMs) {
+        long endMs = clock.wallMs() - keptMs;
+        receipts.values().removeIf(receipt -> !receipt.isServer && receipt.wallMs <= endMs);
+    }
+
+    @Override
+    public boolean isExpected(String collection) {
+        return (!isServer || expectsUpstream)
+                && expectsRemotePeer
+                && DocumentKey.isUserCollection(collection)
+                && scopes.of(collection) != SyncScope.LOCAL_PEER_ONLY;
+    }
+
+    @Override
+    public boolean answersForAllAuthors() {
+        return expectsUpstream;
+    }
+
+    // An acknowledgement also passes the documents that are set aside. They are listed before it arrives, so read the
+    // receipt first.
+
+    @Override
+    public boolean isSettled(Record record, long commit) {
+        DocumentKey key = record.key();
+        for (Map.Entry<PeerKey, Receipt> each : receipts.entrySet()) {
+            Receipt receipt = each.getValue();
+            if (endsAt(receipt.isServer, key.collection())
+                    && receipt.covers(record, commit)
+                    && commit <= setAside.outgoing(each.getKey()).mark(key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public long settledUpTo(String collection) {
+        long settled = 0;
+        for (Map.Entry<PeerKey, Receipt> each : receipts.entrySet()) {
+            Receipt receipt = each.getValue();
+            if (receipt.isServer
+                    && endsAt(true, collection)
+                    && receipt.scopes.of(collection).admits(true)) {
+                settled = Math.max(
+                        settled,
+                        Math.min(
+                                receipt.commit, setAside.outgoing(each.getKey()).leastMark()));
+            }
+        }
+        return settled;
+    }
+
+    @Override
+    public @Nullable String refusal(Record record) {
+        SetAsideReason reason = refusalReason(record);
+        return reason == null ? null : reason.label();
+    }
+
+    @Override
+    public boolean isRefusedForGood(Record record, boolean isPermitted) {
+        SetAsideReason reason = refusalReason(record);
+        return reason != null
+                && switch (reason) {
+                    case TOO_LARGE, BOUNDS -> true;
+                    case PERMISSION -> !isPermitted;
+                    case CLOCK, UNKNOWN -> false;
+                };
+    }
+
+    private @Nullable SetAsideReason refusalReason(Record record) {
+        DocumentKey key = record.key();
+        for (Map.Entry<PeerKey, SetAside> each : setAside.byPeer().entrySet()) {
+            SetAsideList.Entry listed = each.getValue().outgoing().documents().get(key);
+            Receipt receipt = receipts.get(each.getKey());
+            if (listed == null || !endsAt(receipt != null && receipt.isServer, key.collection())) {
+                continue;
+            }
+            if (stillApplies(listed.reason(), record, receipt)) {
+                return listed.reason();
+            }
+        }
+        return null;
+    }
+
+    /** A change since the refusal may have shrunk the document, or may come from a corrected clock. */
+    private static boolean stillApplies(SetAsideReason reason, Record record, @Nullable Receipt receipt) {
+        return switch (reason) {
+            case TOO_LARGE -> isTooLarge(record);
+            case CLOCK, BOUNDS -> receipt == null || record.commit() <= receipt.commit;
+            case PERMISSION, UNKNOWN -> true;
+        };
+    }
+
+    private static boolean isTooLarge(Record record) {
+        Delta whole = record.document().extract(Known.NOTHING);
+        return EntryBounds.violation(record.key(), whole, record.sizeBytes(), true, 0) != null;
+    }
+
+    @Override
+    public boolean endsAt(StoreId remote, String collection) {
+        boolean isOfServer =
+                receipts.values().stream().anyMatch(receipt -> receipt.isServer && receipt.store.equals(remote));
+        return isOfServer || endsAt(false, collection);
+    }
+
+    /** Whether a change of the collection is delivered once a remote peer of this role has it. */
+    public boolean endsAt(boolean server, String collection) {
+        SyncScope scope = scopes.of(collection);
+        return scope.admits(server) && (server || !expectsServer || !scope.admits(true));
+    }
+
+    // ---- retained documents
+
+    /** Whether the store still shows the work of a former user, which no session may send under the new login. */
+    public boolean isChangingUser() {
+        return isChangingUser;
+    }
+
+    public void setChangingUser(boolean isChanging) {
+        isChangingUser = isChanging;
+    }
+
+    /**
+     * Drops retained copies that are delivered, in several commits if there are many.
+     *
+     * @param onFailure gets the copies that are left if the storage rejects a commit
+     */
+    public void release(List<RetainedDocuments.Entry> confirmed, Consumer<List<RetainedDocuments.Entry>> onFailure) {
+        if (confirmed.isEmpty()) {
+            return;
+        }
+        int count = SyncThreshold.CHANGE_SCAN_ENTRIES.cap(confirmed.size());
+        writer.submit(new ReleaseDecision(confirmed.subList(0, count)), decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                log.debug("Dropping the delivered copies of evicted documents failed: {}", cause.getMessage());
+                onFailure.accept(confirmed);
+            } else {
+                release(confirmed.subList(count, confirmed.size()), onFailure);
+            }
+        });
+    }
+}

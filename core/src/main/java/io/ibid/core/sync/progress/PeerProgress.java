@@ -1,0 +1,331 @@
+package io.ibid.core.sync.progress;
+
+import io.ibid.core.sync.setaside.SetAside;
+import io.ibid.core.sync.peer.Recipient;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.env.Link;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.StoreId;
+import java.util.List;
+import java.util.SortedSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How far sync with one remote peer has come, in both directions: the commits of ours that it has, our resume token for its commits, and
+ * the documents that are set aside. It outlives sessions. Two sessions share it while one of them is half-open, so a session keeps its own
+ * working positions and reports the results here. Loop only.
+ */
+public final class PeerProgress {
+    private static final long UNKNOWN_OFFSET = Long.MIN_VALUE;
+
+    /**
+     * The position of one outgoing lane.
+     *
+     * @param collections those that the lane carries; null for all user collections
+     */
+    public record LanePosition(@Nullable SortedSet<String> collections, long commit) {}
+
+    private final PeerRegistry registry;
+    private final PeerKey key;
+
+    /** The store of the peer's latest HELLO. The positions below refer to it. */
+    private StoreId storeId;
+
+    private boolean isServer;
+
+    // ---- outgoing
+
+    /** Our greatest commit that the peer has acknowledged. Documents at or below it may still be set aside. It only grows for one store. */
+    private long acknowledged;
+
+    /**
+     * The commit up to which the peer has all that it may have under the current filter, except set-aside documents. It is not stored, and is 0 while a backfill or a widened filter leaves older documents to send.
+     */
+    private long delivered;
+
+    /** Where the lanes stood when the last session of this process closed; empty if unknown. */
+    private List<LanePosition> lastLanes = List.of();
+
+    /** The peer as that session knew it; null if there was none. */
+    private @Nullable Recipient lastRecipient;
+
+    /** Whether the last session of this process ended with nothing to send or to acknowledge. */
+    private boolean wasCaughtUp;
+
+    // ---- incoming; the resume token is in the registry's bounded cache
+
+    /** The number of our last REFUSED to the peer, whether or not it arrived; 0 for none. */
+    private long lastReport;
+
+    /** The wall time of the last unit with content in a closed session; 0 for never. */
+    private long lastReceivedMs;
+
+    /** The sessions in a row in which we have begun a reconciliation, and got nothing by it. Not stored. */
+    private int interruptedReconciliations;
+
+    // ---- both directions
+
+    private SetAside setAside = SetAside.NONE;
+
+    /** The peer's wall clock minus our monotonic clock, as of its last HELLO. */
+    private long clockOffsetMs = UNKNOWN_OFFSET;
+
+    /** The wall time at which the peer was last in a session. Its expiry counts from then. */
+    private long lastSeenMs;
+
+    private String lastError = "";
+
+    // The traffic of this process's closed sessions.
+    private long sentBytes;
+    private long receivedBytes;
+
+    /** Whether the stored row is out of date. */
+    private boolean isDirty;
+
+    /** Creates the progress of a peer without a stored row. */
+    PeerProgress(PeerRegistry registry, PeerKey key, StoreId storeId, Published now) {
+        this.registry = registry;
+        this.key = key;
+        this.storeId = storeId;
+        // Stored with the resume token, so it survives a crash that loses the row.
+        this.lastReport = Acknowledgement.lastRefusalReport(now.image(), key.bytes());
+    }
+
+    static PeerProgress load(PeerRegistry registry, Acknowledgement row, Published opened) {
+        PeerProgress progress = new PeerProgress(registry, PeerKey.of(row.peerKey()), row.storeId(), opened);
+        progress.isServer = row.isServer();
+        progress.acknowledged = row.commit();
+        progress.setAside = SetAside.load(row, opened);
+        progress.lastReceivedMs = row.lastReceivedMs();
+        progress.isDirty = row.lastMetMs() == 0;
+        progress.lastSeenMs = progress.isDirty ? registry.clock().wallMs() : row.lastMetMs();
+        return progress;
+    }
+
+    /** Returns the row to store, or null if it has not changed since the last call. */
+    @Nullable
+    Acknowledgement takeDirtyRow() {
+        if (!isDirty) {
+            return null;
+        }
+        isDirty = false;
+        return new Acknowledgement(
+                key.bytes(), storeId, isServer, acknowledged, lastReceivedMs, lastSeenMs, setAside.encode());
+    }
+
+    /** Queues the write of this progress now, instead of after the usual delay. */
+    public void save() {
+        registry.save();
+    }
+
+    // ---- sessions
+
+    void onHello(RemotePeer remote) {
+        if (!storeId.equals(remote.storeId())) {
+            // The peer was restored, and may have lost what its former store had.
+            storeId = remote.storeId();
+            acknowledged = 0;
+            delivered = 0;
+            setSetAside(SetAside.NONE);
+        }
+        boolean isNewServer = remote.isServer() && !isServer;
+        isServer = remote.isServer();
+        markSeen();
+        if (isNewServer) {
+            // From now on no tombstone may be purged before a server has it, even after a crash.
+            save();
+        }
+    }
+
+    /** Records the wall time in the peer's HELLO. */
+    public void observeClock(long remoteWallMs) {
+        clockOffsetMs = remoteWallMs - registry.clock().monotonicMs();
+        markSeen();
+    }
+
+    /** The peer is in a session now. */
+    public void markSeen() {
+        if (clockOffsetMs != UNKNOWN_OFFSET) {
+            setAside = setAside.withClock(registry.clock().monotonicMs() + clockOffsetMs);
+        }
+        lastSeenMs = registry.clock().wallMs();
+        isDirty = true;
+        registry.onProgressChanged(this);
+    }
+
+    /** @param lastContentMs the wall time of the session's last unit with content; 0 for none */
+    public void onSessionClosed(
+            Link link, @Nullable Recipient recipient, List<LanePosition> lanes, long lastContentMs) {
+        sentBytes += link.sentBytes();
+        receivedBytes += link.receivedBytes();
+        registry.traffic().countClosed(link);
+        lastLanes = lanes;
+        lastRecipient = recipient;
+        lastReceivedMs = Math.max(lastReceivedMs, lastContentMs);
+        markSeen();
+    }
+
+    public boolean wasCaughtUp() {
+        return wasCaughtUp;
+    }
+
+    public void setWasCaughtUp(boolean isCaughtUp) {
+        wasCaughtUp = isCaughtUp;
+    }
+
+    public void setLastError(String error) {
+        lastError = error;
+        registry.onStatusChanged(this);
+    }
+
+    /**
+     * Returns whether the peer has been absent since the cutoff. Our clock may have been wrong at the last session, so the peer's clock gets
+     * a say, and a last session in the future counts from now.
+     */
+    boolean checkExpired(long cutoffMs, long nowMs) {
+        if (lastSeenMs > nowMs) {
+            lastSeenMs = nowMs;
+            isDirty = true;
+        }
+        boolean isRecentByItsClock = setAside.clockMs() > cutoffMs && setAside.clockMs() <= nowMs;
+        return lastSeenMs <= cutoffMs && !isRecentByItsClock;
+    }
+
+    // ---- outgoing
+
+    /**
+     * The peer has our changes up to the commit. Ignored from a half-open session with a store that a restore has replaced.
+     *
+     * @param isDelivered whether it has all that it may have now, and not only what an earlier filter let through
+     */
+    public void acknowledge(RemotePeer remote, long commit, boolean isDelivered) {
+        if (commit < 0 || !key.equals(remote.peerKey())) {
+            throw new AssertionError("cannot acknowledge commit " + commit + " of " + remote + " in " + this);
+        }
+        if (storeId.equals(remote.storeId())) {
+            acknowledged = Math.max(acknowledged, commit);
+            delivered = isDelivered ? commit : 0;
+            markSeen();
+        }
+    }
+
+    /** Our greatest commit that the peer has acknowledged. It passes the documents that are set aside. */
+    public long acknowledged() {
+        return acknowledged;
+    }
+
+    /** The commit that users see as synced: the peer has all our changes up to it that it subscribes to and may have. */
+    public long syncedUpTo() {
+        return Math.min(acknowledged, setAside.outgoing().leastMark());
+    }
+
+    /** The commit up to which the peer has confirmed to this process every document that is not listed as set aside; 0 for none. */
+    long deliveredUpTo() {
+        return Math.min(delivered, setAside.outgoing().unlistedMark());
+    }
+
+    /** Where the next session's lanes would start: unacknowledged changes are sent again. Empty if the peer's subscriptions are unknown. */
+    public List<LanePosition> resumePositions() {
+        if (lastLanes.isEmpty() && isServer) {
+            return List.of(new LanePosition(null, acknowledged)); // a server subscribes to everything
+        }
+        return lastLanes.stream()
+                .map(lane -> new LanePosition(lane.collections(), Math.min(lane.commit(), acknowledged)))
+                .toList();
+    }
+
+    public @Nullable Recipient lastRecipient() {
+        return lastRecipient;
+    }
+
+    // ---- incoming
+
+    /** Our newest resume token for the store of this session's HELLO; null if there is none, or only on disk. */
+    public @Nullable ResumeToken token(RemotePeer remote) {
+        return registry.tokens().of(remote.storeId());
+    }
+
+    /** @param token must be true of what is durable here; null if the sender has voided it */
+    public void setToken(RemotePeer remote, @Nullable ResumeToken token) {
+        if (token == null) {
+            registry.tokens().remove(remote.storeId());
+        } else {
+            registry.tokens().put(remote.storeId(), token);
+        }
+    }
+
+    /** The number of our last REFUSED to the peer, whether or not it arrived; 0 for none. */
+    public long lastReport() {
+        return lastReport;
+    }
+
+    public void setLastReport(long report) {
+        lastReport = report;
+    }
+
+    public int interruptedReconciliations() {
+        return interruptedReconciliations;
+    }
+
+    public void setInterruptedReconciliations(int sessions) {
+        interruptedReconciliations = sessions;
+    }
+
+    // ---- documents that do not sync
+
+    public SetAside setAside() {
+        return setAside;
+    }
+
+    /** Replaces the set-aside documents. They are written to disk a moment later. */
+    public void setSetAside(SetAside next) {
+        if (!next.equals(setAside)) {
+            setAside = next;
+            isDirty = true;
+            registry.onSetAsideChanged(this);
+        }
+    }
+
+    // ---- status
+
+    public PeerKey key() {
+        return key;
+    }
+
+    public StoreId storeId() {
+        return storeId;
+    }
+
+    public boolean isServer() {
+        return isServer;
+    }
+
+    public long lastReceivedMs() {
+        return lastReceivedMs;
+    }
+
+    public long sentBytes() {
+        return sentBytes;
+    }
+
+    public long receivedBytes() {
+        return receivedBytes;
+    }
+
+    /** The last error or, without one, why a document cannot be sent to the peer; empty if there is neither. */
+    public String lastError() {
+        return lastError.isEmpty() ? setAside.outgoing().describeFirst() : lastError;
+    }
+
+    /** For example {@code server KEY store=ID acked=43 delivered=43 token=17 set-aside=1/0}; the last counts outgoing and incoming documents. */
+    @Override
+    public String toString() {
+        ResumeToken token = registry.tokens().of(storeId);
+        return (isServer ? "server " : "peer ") + key + " store=" + storeId + " acked=" + acknowledged + " delivered="
+                + delivered + " token=" + (token == null ? "none" : String.valueOf(token.commit())) + " set-aside="
+                + setAside.outgoing().documents().size() + "/"
+                + setAside.incoming().documents().size();
+    }
+}

@@ -1,0 +1,335 @@
+package io.ibid.core.sync.progress;
+
+import io.ibid.core.sync.setaside.SetAside;
+import io.ibid.core.sync.setaside.SetAsideIndex;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.setaside.SetAsideList;
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.CoalescingTimer;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.decision.Reaper;
+import io.ibid.core.store.image.Acknowledgement;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.image.Token;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link PeerProgress} of every known remote peer, connected or not. Loads, saves and expires them. Loop only. */
+public final class PeerRegistry {
+    private static final long SET_ASIDE_SAVE_DELAY_MS = 500;
+
+    private final Env env;
+    private final Supplier<Published> published;
+    private final Writer writer;
+    private final TokenCache tokens;
+    private final Runnable onStatusChanged;
+    private final CoalescingTimer setAsideSave;
+    private final SortedMap<PeerKey, PeerProgress> byKey = new TreeMap<>();
+
+    /** The same peers. Each event of a session looks one up, and a search among thousands misses the cache at every level. */
+    private final Map<PeerKey, PeerProgress> byHash = new LinkedHashMap<>();
+
+    /** How many known peers have each store. More than one only if a folder was copied. */
+    private final SortedMap<StoreId, Integer> peersByStore = new TreeMap<>();
+
+    /** The peers whose status rows are out of date, including those that have expired. */
+    private Set<PeerKey> staleStatus = new LinkedHashSet<>();
+
+    private final SetAsideIndex setAside = new SetAsideIndex();
+    private final Traffic traffic = new Traffic();
+
+    /** Whether a server has expired. Never reset, because tombstones could then be purged that no server has received. */
+    private boolean hadServer;
+
+    private boolean isSaveScheduled;
+
+    /** @param opened the store as it was opened */
+    public PeerRegistry(
+            Env env,
+            Supplier<Published> published,
+            Published opened,
+            Writer writer,
+            TokenCache tokens,
+            Runnable onStatusChanged) {
+        this.env = env;
+        this.published = published;
+        this.writer = writer;
+        this.tokens = tokens;
+        this.onStatusChanged = onStatusChanged;
+        this.setAsideSave = new CoalescingTimer(env.timers(), this::save);
+        for (Acknowledgement row : opened.acknowledgements()) {
+            if (row.isFormerServer()) {
+                hadServer = true;
+            } else {
+                PeerProgress peer = PeerProgress.load(this, row, opened);
+                add(peer);
+                setAside.put(peer.key(), peer.setAside());
+            }
+        }
+    }
+
+    /** Adds or updates a peer whose session was admitted. */
+    public void register(RemotePeer remote) {
+        PeerProgress known = byHash.get(remote.peerKey());
+        PeerProgress peer = known == null ? add(newProgress(remote)) : known;
+        countStore(peer.storeId(), -1);
+        countStore(remote.storeId(), 1);
+        peer.onHello(remote);
+    }
+
+    private PeerProgress add(PeerProgress peer) {
+        byKey.put(peer.key(), peer);
+        byHash.put(peer.key(), peer);
+        countStore(peer.storeId(), 1);
+        invalidateStatus(peer.key());
+        return peer;
+    }
+
+    private void countStore(StoreId store, int change) {
+        peersByStore.merge(store, change, (before, added) -> before + added == 0 ? null : before + added);
+    }
+
+    /** Whether a known peer with another key has the remote peer's store id. */
+    public boolean isStoreTaken(RemotePeer remote) {
+        PeerProgress known = byHash.get(remote.peerKey());
+        int own = known != null && known.storeId().equals(remote.storeId()) ? 1 : 0;
+        return peersByStore.getOrDefault(remote.storeId(), 0) > own;
+    }
+
+    private PeerProgress newProgress(RemotePeer remote) {
+        try (Published now = published.get()) {
+            return new PeerProgress(this, remote.peerKey(), remote.storeId(), now);
+        }
+    }
+
+    public @Nullable PeerProgress find(PeerKey peer) {
+        return byHash.get(peer);
+    }
+
+    /** The peer must be registered. */
+    public PeerProgress get(RemotePeer remote) {
+        PeerProgress peer = byHash.get(remote.peerKey());
+        if (peer == null) {
+            throw new AssertionError("remote peer " + remote.peerKey() + " is not registered");
+        }
+        return peer;
+    }
+
+    /** In the order of their keys. */
+    public Collection<PeerProgress> all() {
+        return Collections.unmodifiableCollection(byKey.values());
+    }
+
+    public Traffic traffic() {
+        return traffic;
+    }
+
+    /** Any thread. */
+    public SetAsideIndex setAside() {
+        return setAside;
+    }
+
+    /** A commit may have evicted set-aside documents, or brought refused ones. */
+    public void onCommit(Commit commit) {
+        if (commit.evicts() || commit.origin() != null) {
+            forEachWithSetAside(peer -> peer.setSetAside(peer.setAside().after(commit, peer.storeId())));
+        }
+    }
+
+    /** These tombstones were purged, which makes no commit. */
+    public void onPurged(List<DocumentKey> tombstones) {
+        forEachWithSetAside(peer -> peer.setSetAside(
+                peer.setAside().withOutgoing(peer.setAside().outgoing().without(tombstones))));
+    }
+
+    /** After a change of user, the former user's copies no longer count as set aside. */
+    public void dropGoneDocuments() {
+        try (Published now = published.get()) {
+            forEachWithSetAside(peer -> peer.setSetAside(
+                    peer.setAside().withOutgoing(peer.setAside().outgoing().withoutGone(now))));
+        }
+    }
+
+    private void forEachWithSetAside(Consumer<PeerProgress> action) {
+        setAside.byPeer().keySet().forEach(key -> action.accept(Objects.requireNonNull(byHash.get(key))));
+    }
+
+    // ---- status rows
+
+    /** Has the next refresh of the status rebuild this peer's rows. Does not schedule one. */
+    public void invalidateStatus(PeerKey peer) {
+        staleStatus.add(peer);
+    }
+
+    /** Returns the peers that were invalidated since the last call. */
+    public Set<PeerKey> takeStaleStatus() {
+        Set<PeerKey> stale = staleStatus;
+        staleStatus = new LinkedHashSet<>();
+        return stale;
+    }
+
+    // ---- questions about all peers
+
+    /** The commit up to which some server has confirmed to this process all that goes to servers; 0 for none. */
+    public long serverHas() {
+        return byKey.values().stream()
+                .filter(PeerProgress::isServer)
+                .mapToLong(PeerProgress::deliveredUpTo)
+                .max()
+                .orElse(0);
+    }
+
+    /** Returns the documents that each server has refused, as of now. */
+    public List<SetAsideList> refusedByServers() {
+        return byKey.values().stream()
+                .filter(PeerProgress::isServer)
+                .map(peer -> peer.setAside().outgoing())
+                .toList();
+    }
+
+    /** @param deliveredUpTo the commit up to which all sessions have delivered everything */
+    public Reaper.Guard purgeHorizon(long deliveredUpTo, SyncScopes scopes, Ablation ablation) {
+        boolean hasServer = hadServer || byKey.values().stream().anyMatch(PeerProgress::isServer);
+        return new PurgeHorizon(
+                deliveredUpTo,
+                hasServer ? serverHas() : PurgeHorizon.NO_SERVER,
+                refusedByServers(),
+                setAside,
+                scopes,
+                ablation);
+    }
+
+    /** Whether the local wall clock is so far ahead of every remote peer's that nothing should expire by it. */
+    public boolean doubtsClock() {
+        long latestRemoteMs = byKey.values().stream()
+                .mapToLong(peer -> peer.setAside().clockMs())
+                .max()
+                .orElse(0);
+        return latestRemoteMs > 0
+                && StoreThreshold.CLOCK_DOUBTED_AHEAD_MS.isExceededBy(
+                        env.clock().wallMs() - latestRemoteMs);
+    }
+
+    // ---- expiry
+
+    /** Drops the progress and resume tokens of peers that have had no session for so long. If one returns, the two reconcile. */
+    public void expire(long retentionMs) {
+        long nowMs = env.clock().wallMs();
+        long cutoffMs = nowMs - retentionMs;
+        List<SidePut> puts = new ArrayList<>();
+        for (PeerProgress peer : List.copyOf(byKey.values())) {
+            if (peer.checkExpired(cutoffMs, nowMs)) {
+                byKey.remove(peer.key());
+                byHash.remove(peer.key());
+                countStore(peer.storeId(), -1);
+                invalidateStatus(peer.key());
+                setAside.put(peer.key(), SetAside.NONE);
+                puts.add(Acknowledgement.removal(peer.key().bytes()));
+                puts.add(Acknowledgement.refusalReport(peer.key().bytes(), 0));
+                if (peer.isServer()) {
+                    hadServer = true;
+                    puts.add(Acknowledgement.formerServer().put());
+                }
+            }
+        }
+        expireTokens(cutoffMs, puts);
+        write(puts);
+        save();
+        onStatusChanged.run();
+    }
+
+    /** Drops old tokens of stores that no known peer has, which includes the former stores of restored peers. */
+    private void expireTokens(long cutoffMs, List<SidePut> puts) {
+
+        try (Published now = published.get()) {
+            now.tokens().forEach((store, token) -> {
+                if (!peersByStore.containsKey(store) && lastAntiEntropyMs(token) <= cutoffMs) {
+                    tokens.remove(store);
+                    puts.add(SidePut.token(store, null));
+                }
+            });
+        }
+    }
+
+    /** Anti-entropy runs daily while a sender is connected, so its time tells a token's age. */
+    private static long lastAntiEntropyMs(Token token) {
+        try {
+            return ResumeToken.decode(token.bytes()).comparedMs();
+        } catch (MalformedException unreadable) {
+            return 0; // useless, so it expires
+        }
+    }
+
+    // ---- saving
+
+    /** Queues the write of all progress that has changed. */
+    public void save() {
+        isSaveScheduled = false;
+        write(byKey.values().stream()
+                .map(PeerProgress::takeDirtyRow)
+                .filter(Objects::nonNull)
+                .map(Acknowledgement::put)
+                .toList());
+    }
+
+    private void write(List<SidePut> puts) {
+        if (!puts.isEmpty()) {
+            writer.submit(head -> head.beside(puts), ignored -> {});
+        }
+    }
+
+    // ---- for PeerProgress
+
+    void onProgressChanged(PeerProgress peer) {
+        if (!isSaveScheduled) {
+            isSaveScheduled = true;
+            env.timers().after(SyncThreshold.PEER_STATE_SAVE_MS.startTimer(), () -> {
+                SyncThreshold.PEER_STATE_SAVE_MS.expired();
+                save();
+            });
+        }
+        onStatusChanged(peer);
+    }
+
+    void onSetAsideChanged(PeerProgress peer) {
+        setAside.update(peer.key(), peer.setAside());
+        setAsideSave.schedule(SET_ASIDE_SAVE_DELAY_MS);
+        onStatusChanged(peer);
+    }
+
+    void onStatusChanged(PeerProgress peer) {
+        invalidateStatus(peer.key());
+        onStatusChanged.run();
+    }
+
+    Clock clock() {
+        return env.clock();
+    }
+
+    TokenCache tokens() {
+        return tokens;
+    }
+}

@@ -1,0 +1,125 @@
+package io.ibid.core.sync.progress;
+
+import io.ibid.core.error.CheckedPhase;
+import io.ibid.core.env.Timers;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.subscription.QueryKey;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.Collection;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The progressive initial sync of a database: the one backfill whose documents are visible before its CUT. Until that CUT the database may
+ * show changes without those that they depend on. So it withholds its units from remote peers that subscribe to the same collections,
+ * except from the backfill's sender. They stop waiting if that sender stays away. Loop only.
+ */
+public final class ProgressiveSync {
+
+    private enum Phase implements CheckedPhase<Phase> {
+        INACTIVE,
+        /** A part of the backfill is visible, and its sender is connected. */
+        RECEIVING,
+        /** The sender has disconnected, perhaps for good. A timeout runs. */
+        AWAITING_SENDER;
+
+        @Override
+        public boolean canBecome(Phase next) {
+            return this == INACTIVE ? next == RECEIVING : next != this;
+        }
+    }
+
+    private final Timers timers;
+    private final Runnable onEnd;
+    private final SortedSet<QueryKey> queries = new TreeSet<>();
+
+    private Phase phase = Phase.INACTIVE;
+
+    /** Null exactly in {@link Phase#INACTIVE}. */
+    private @Nullable StoreId sender;
+
+    /** Runs in {@link Phase#AWAITING_SENDER}. */
+    private Timers.Timer timeout = () -> {};
+
+    /** @param onEnd called when units need not be withheld any longer */
+    public ProgressiveSync(Timers timers, Runnable onEnd) {
+        this.timers = timers;
+        this.onEnd = onEnd;
+    }
+
+    /** At startup: continues the progressive sync that a stored resume token records, if any. */
+    public void restore(StoreId from, ResumeToken token) {
+        if (token.partial() != null) {
+            start(from, token.partial().queries());
+            onDisconnected(from);
+        }
+    }
+
+    /** Whether no other sender's backfill is progressive. */
+    public boolean isAvailableTo(StoreId from) {
+        return phase == Phase.INACTIVE || from.equals(sender);
+    }
+
+    /** Called before each batch of these queries becomes visible. */
+    public void start(StoreId from, Collection<QueryKey> backfilled) {
+        sender = from;
+        queries.addAll(backfilled);
+        onConnected(from);
+    }
+
+    public void onConnected(StoreId from) {
+        if (from.equals(sender) && phase != Phase.RECEIVING) {
+            transitionTo(Phase.RECEIVING);
+        }
+    }
+
+    public void onDisconnected(StoreId from) {
+        if (from.equals(sender) && phase == Phase.RECEIVING) {
+            transitionTo(Phase.AWAITING_SENDER);
+            timeout = timers.after(SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.startTimer(), () -> {
+                SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.expired();
+                end(from);
+            });
+        }
+    }
+
+    /** The backfill is complete or cancelled, or its sender has stayed away. */
+    public void end(StoreId from) {
+        if (from.equals(sender)) {
+            transitionTo(Phase.INACTIVE);
+            sender = null;
+            queries.clear();
+            onEnd.run();
+        }
+    }
+
+    private void transitionTo(Phase next) {
+        if (phase == Phase.AWAITING_SENDER) {
+            timeout.cancel();
+        }
+        phase = phase.transitionTo(next, this);
+    }
+
+    /** A copy of the queries that are partly visible through this sender's backfill. */
+    public SortedSet<QueryKey> queriesFrom(StoreId from) {
+        return from.equals(sender) ? new TreeSet<>(queries) : new TreeSet<>();
+    }
+
+    /** Whether what the query selects may be out of causal order, even if another sender has completed it. */
+    public boolean includes(QueryKey query) {
+        return queries.contains(query);
+    }
+
+    /** Whether a remote peer that subscribes to these collections has to wait for the end. */
+    public boolean withholdsFrom(StoreId remote, Predicate<String> subscribesTo) {
+        return !isAvailableTo(remote)
+                && queries.stream().map(QueryKey::collection).anyMatch(subscribesTo);
+    }
+
+    @Override
+    public String toString() {
+        return "progressive sync " + phase + " sender=" + sender + " queries=" + queries.size();
+    }
+}

@@ -1,0 +1,181 @@
+package io.ibid.core.sync.session;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.change.Touch;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.subscription.Selection;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Passes each commit to the sessions that it concerns, so that a write costs the same however many other devices are connected.
+ *
+ * <p>A session is <i>active</i> or <i>dormant</i>. An active one gets every commit. In a crowded database, a session becomes dormant
+ * between its events, even while it has work in flight, and its subscriptions enter the {@link SubscriptionIndex}. It becomes active again before any of its own events,
+ * and before a commit that
+ *
+ * <ul>
+ *   <li>changes a document that one of its subscriptions selects, before or after the change;
+ *   <li>comes from its remote peer, which may need repairs;
+ *   <li>evicts documents or brings evicted ones back, or is too large to be matched in one turn of the loop.
+ * </ul>
+ *
+ * So the sender of a dormant session has missed only commits in which it would have found nothing, and if it was caught up it skips them at once. Its
+ * keepalive timer is an event too, and sends the CUT that advances the remote peer's resume token. Loop only.
+ */
+public final class CommitDispatcher {
+    private static final Logger log = Logs.of(CommitDispatcher.class);
+
+    /** Reading both versions of a document takes as long as so many tests of a condition. */
+    private static final int TESTS_PER_DOCUMENT = 32;
+
+    private final Set<Session> active = new LinkedHashSet<>();
+
+    /** Each with its {@link SubscriptionIndex#changesFor} when it became dormant. */
+    private final Map<Session, Long> dormant = new LinkedHashMap<>();
+
+    /** The dormant sessions by remote store. There is mostly one, and two while a link is half open. */
+    private final Map<StoreId, List<Session>> dormantByStore = new LinkedHashMap<>();
+
+    private final SubscriptionIndex index = new SubscriptionIndex();
+
+    /** The last commit that the dormant sessions may skip. */
+    private long head;
+
+    private long deliveries;
+    private boolean verifies;
+
+    public void add(Session session) {
+        active.add(session);
+    }
+
+    public void remove(Session session) {
+        activate(session);
+        active.remove(session);
+        index.remove(session);
+    }
+
+    public boolean isCrowded() {
+        return SyncThreshold.CROWD_SESSIONS.isExceededBy(active.size() + dormant.size());
+    }
+
+    /** How often a session was given a commit. */
+    public long deliveries() {
+        return deliveries;
+    }
+
+    public void verifySkippedSessions() {
+        verifies = true;
+    }
+
+    public void onCommit(Commit commit) {
+        if (isCrowded()) {
+            active.stream().filter(Session::maySkipCommits).toList().forEach(this::deactivate);
+        }
+        if (!dormant.isEmpty() && !activateConcerned(commit)) {
+            List.copyOf(dormant.keySet()).forEach(this::activate);
+        }
+        if (verifies) {
+            dormant.keySet().forEach(session -> verifyUnconcerned(session, commit));
+        }
+        head = commit.id();
+        deliveries += active.size();
+        List.copyOf(active).forEach(session -> session.onCommit(commit));
+    }
+
+    private void deactivate(Session session) {
+        active.remove(session);
+        index.put(session, session.sender().allQueries());
+        dormant.put(session, index.changesFor(session));
+        dormantByStore
+                .computeIfAbsent(storeOf(session), store -> new ArrayList<>(1))
+                .add(session);
+    }
+
+    /** No effect on a session that is not dormant. */
+    public void activate(Session session) {
+        Long changesBefore = dormant.remove(session);
+        if (changesBefore != null) {
+            dormantByStore.computeIfPresent(storeOf(session), (store, sessions) -> {
+                sessions.remove(session);
+                return sessions.isEmpty() ? null : sessions;
+            });
+            active.add(session);
+            session.sender().skipTo(head, index.changesFor(session) - changesBefore);
+        }
+    }
+
+    private static StoreId storeOf(Session session) {
+        return Objects.requireNonNull(session.remote()).storeId();
+    }
+
+    /** Returns false if any dormant session may still be concerned. */
+    private boolean activateConcerned(Commit commit) {
+        StoreId origin = commit.origin();
+        if (origin != null) {
+            List.copyOf(dormantByStore.getOrDefault(origin, List.of())).forEach(this::activate);
+        }
+        try {
+            return !commit.evicts() && activateSubscribers(commit);
+        } catch (IbidException e) {
+            log.debug("Cannot match commit {}, so each session reads it and reports its own failure", commit.id(), e);
+            return false;
+        }
+    }
+
+    private boolean activateSubscribers(Commit commit) {
+        if (commit.collections().stream().noneMatch(index::covers)) {
+            return true;
+        }
+        Map<String, Integer> changed = new TreeMap<>();
+        long tests = 0;
+        for (Touch touch : commit.touched()) {
+            if (SyncThreshold.DISPATCH_TESTS.isReachedBy(tests)) {
+                return false;
+            }
+            tests += TESTS_PER_DOCUMENT;
+            String collection = touch.key().collection();
+            if (index.covers(collection) && !dormant.isEmpty()) {
+                changed.merge(collection, 1, Integer::sum);
+                Record before = commit.before().record(touch.key());
+                if (before == null && commit.before().wasEvicted(touch.key())) {
+                    return false;
+                }
+                Record after = commit.after().record(touch.key());
+                tests += index.find(collection, before, after, (session, query) -> {
+                    if (dormant.containsKey(session) && (selects(query, after) || selects(query, before))) {
+                        activate(session);
+                    }
+                });
+            }
+        }
+        changed.forEach(index::countChanges);
+        return true;
+    }
+
+    private static boolean selects(SubscriptionQuery query, @Nullable Record record) {
+        return record != null && Selection.selects(query, record);
+    }
+
+    /** Asks the sender's own lanes, as an active session would, and does not use the index. */
+    private static void verifyUnconcerned(Session session, Commit commit) {
+        boolean isConcerned = !session.isEnded()
+                && (!session.maySkipCommits() || session.sender().isConcernedBy(commit));
+        if (isConcerned) {
+            throw new AssertionError("commit " + commit.id() + " has skipped a session that it concerns: " + session);
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.ibid.core.sync.subscription;
+
+import io.ibid.core.threshold.SyncThreshold;
+
+/**
+ * Bounds the documents that all backfills of a database have found by indexes and keep in memory. A backfill keeps its list for as long as
+ * its link needs, and thousands of new devices may download at once. Loop only.
+ */
+public final class ShortlistQuota {
+    /** So many lists of the greatest length fit. */
+    private static final int FULL_LISTS = 8;
+
+    private long documents;
+
+    /** Returns false and reserves nothing if the documents do not fit. */
+    public boolean tryReserve(int count) {
+        boolean fits = documents + count <= FULL_LISTS * SyncThreshold.SHORTLIST_DOCUMENTS.value();
+        if (fits) {
+            documents += count;
+        }
+        return fits;
+    }
+
+    public void release(int count) {
+        documents -= count;
+    }
+}

@@ -1,0 +1,96 @@
+package io.ibid.core.sync.subscription;
+
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.env.CoalescingTimer;
+import io.ibid.core.env.Timers;
+import io.ibid.core.query.SubscriptionQuery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The queries that this database asks of remote peers, with a reference count each. Queries with the same canonical form are one. Nothing is
+ * stored: applications subscribe again after every start. Loop only.
+ */
+public final class Subscriptions {
+    private record Counted(SubscriptionQuery query, int references) {}
+
+    private final TreeMap<QueryKey, Counted> queries = new TreeMap<>();
+    private final SubscriptionQuota quota = new SubscriptionQuota();
+    private final RoutingFields routing;
+    private final CoalescingTimer notification;
+    private @Nullable SubscriptionQuery serverQuery;
+
+    /** @param onChange called once for all changes that one task of the loop makes */
+    public Subscriptions(RoutingFields routing, Timers timers, Runnable onChange) {
+        this.routing = routing;
+        this.notification = new CoalescingTimer(timers, onChange);
+    }
+
+    /** Any thread. A user's query must be admitted here before it is {@link #add added}. */
+    public SubscriptionQuota quota() {
+        return quota;
+    }
+
+    /** Subscribes until the query is {@link #remove removed} as often as it was added. */
+    public void add(SubscriptionQuery query) {
+        QueryKey key = QueryKey.of(query);
+        Counted counted = queries.get(key);
+        if (counted != null) {
+            queries.put(key, new Counted(counted.query(), counted.references() + 1));
+        } else {
+            queries.put(key, new Counted(query, 1));
+            routing.add(query);
+            notification.schedule(0);
+        }
+    }
+
+    /** Drops one reference. After the last, the received documents stay but are no longer updated. */
+    public void remove(SubscriptionQuery query) {
+        QueryKey key = QueryKey.of(query);
+        Counted counted = queries.get(key);
+        if (counted == null) {
+            throw new AssertionError("a subscription was removed more often than added: " + key);
+        }
+        if (counted.references() > 1) {
+            queries.put(key, new Counted(counted.query(), counted.references() - 1));
+        } else {
+            queries.remove(key);
+            notification.schedule(0);
+        }
+    }
+
+    /** Sets or clears the one internal query that is sent to servers only. It is not listed in {@link #queries}. */
+    public void setServerQuery(@Nullable SubscriptionQuery query) {
+        if (!Objects.equals(query, serverQuery)) {
+            serverQuery = query;
+            notification.schedule(0);
+        }
+    }
+
+    public boolean contains(QueryKey query) {
+        return queries.containsKey(query);
+    }
+
+    /** The distinct queries in a fixed order, without those on system collections, which select nothing. */
+    public List<SubscriptionQuery> queries() {
+        List<SubscriptionQuery> result = new ArrayList<>();
+        for (Counted counted : queries.values()) {
+            if (!counted.query().isSystem()) {
+                result.add(counted.query());
+            }
+        }
+        return result;
+    }
+
+    /** The queries to send to this remote peer. */
+    public List<SubscriptionQuery> queriesFor(RemotePeer remote) {
+        List<SubscriptionQuery> result = queries();
+        if (serverQuery != null && remote.isServer()) {
+            result.add(serverQuery);
+        }
+        return result;
+    }
+}
