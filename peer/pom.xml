@@ -59,7 +59,7 @@
             <goals><goal>revision</goal></goals>
             <configuration>
               <generateGitPropertiesFile>true</generateGitPropertiesFile>
-              <generateGitPropertiesFilename>${project.build.outputDirectory}/io/ibid/peer/runtime/release.properties</generateGitPropertiesFilename>
+              <generateGitPropertiesFilename>${project.build.outputDirectory}/io/ibid/peer/release.properties</generateGitPropertiesFilename>
               <includeOnlyProperties><includeOnlyProperty>^git.commit.id$</includeOnlyProperty></includeOnlyProperties>
               <commitIdGenerationMode>flat</commitIdGenerationMode>
               <failOnNoGitDirectory>false</failOnNoGitDirectory>

@@ -8,7 +8,7 @@ import io.ibid.peer.runtime.sync.SyncClasses;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
-import io.ibid.peer.transport.CustomTransport;
+import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.serialization.DittoCborSerializable;
 import io.ibid.transports.DittoByteStream;
 import io.ibid.transports.DittoLinkProfile;

@@ -2,7 +2,7 @@ package io.ibid;
 
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.peer.sdk.Watches;
-import io.ibid.peer.transport.ServerAddress;
+import io.ibid.peer.transport.stream.ServerAddress;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;

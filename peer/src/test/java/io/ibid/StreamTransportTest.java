@@ -3,7 +3,7 @@ package io.ibid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.transports.DittoLinkProfile;
 import io.ibid.transports.DittoStreamTransport;
 import java.io.IOException;

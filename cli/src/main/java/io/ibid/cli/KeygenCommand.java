@@ -3,7 +3,7 @@ package io.ibid.cli;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.FileErrors;
 import io.ibid.peer.disk.DurableFile;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;

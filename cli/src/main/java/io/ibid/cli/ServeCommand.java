@@ -4,7 +4,7 @@ import io.ibid.cli.terminal.Console;
 import io.ibid.cluster.node.NodeOptions;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.ServerOptions;
 import java.net.UnknownHostException;
 import java.util.List;

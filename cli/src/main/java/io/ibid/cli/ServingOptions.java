@@ -6,7 +6,7 @@ import io.ibid.cli.terminal.FileErrors;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.server.ServerOptions;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,7 @@ package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -14,7 +14,7 @@ import io.ibid.DittoTransportCondition;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.InterfaceFilter;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.ibid.server;
 
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.transport.CertificateAuthority;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.admin.Drain;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.api.ServedOpenDatabase;

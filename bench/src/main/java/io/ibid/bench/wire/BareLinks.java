@@ -3,7 +3,7 @@ package io.ibid.bench.wire;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.Transport;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;

@@ -10,7 +10,7 @@ import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
 import io.ibid.peer.discovery.InterfaceFilter;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.TrustedCertificates;
+import io.ibid.peer.transport.tls.TrustedCertificates;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

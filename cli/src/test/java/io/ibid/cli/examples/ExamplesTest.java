@@ -3,7 +3,7 @@ package io.ibid.cli.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.Programs;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;

@@ -1,6 +1,6 @@
 package io.ibid.cli.examples;
 
-import io.ibid.peer.transport.TrustedCertificates;
+import io.ibid.peer.transport.tls.TrustedCertificates;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -8,7 +8,7 @@ import io.ibid.core.threshold.DiagnosisThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.diagnosis.Cause;
 import io.ibid.peer.runtime.sync.LanMode;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;

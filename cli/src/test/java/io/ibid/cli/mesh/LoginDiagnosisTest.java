@@ -8,7 +8,7 @@ import io.ibid.cli.mesh.Scene.Member;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.diagnosis.Cause;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.transport.ServerAddress;
+import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.tls.TlsChoice;
 import java.io.IOException;
 import java.util.List;

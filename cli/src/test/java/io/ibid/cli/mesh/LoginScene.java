@@ -7,7 +7,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ibid.cli.mesh.Scene.Member;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.ServerAddress;
+import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.auth.WebhookProvider;
 import io.ibid.server.auth.WebhookSigner;
 import java.io.IOException;

@@ -12,7 +12,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.runtime.sync.LanMode;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import java.io.IOException;

@@ -9,7 +9,7 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.bench.links.Shape;
 import io.ibid.bench.links.ShapingRelay;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.transports.DittoByteStream;
 import io.ibid.transports.DittoLinkProfile;
 import java.io.ByteArrayInputStream;

@@ -6,7 +6,7 @@ import io.ibid.bench.links.Backlog;
 import io.ibid.bench.links.Shape;
 import io.ibid.bench.links.ShapingRelay;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -6,7 +6,7 @@ import io.ibid.cli.Programs;
 import io.ibid.cli.mesh.Scene;
 import io.ibid.cli.processes.VirtualNetwork.Host;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

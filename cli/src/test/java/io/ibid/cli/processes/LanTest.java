@@ -6,7 +6,7 @@ import io.ibid.cli.Launched;
 import io.ibid.cli.processes.VirtualNetwork.Cable;
 import io.ibid.cli.processes.VirtualNetwork.Host;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

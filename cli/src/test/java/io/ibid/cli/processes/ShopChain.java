@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ibid.cli.Launched;
-import io.ibid.peer.transport.TrustedCertificates;
+import io.ibid.peer.transport.tls.TrustedCertificates;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

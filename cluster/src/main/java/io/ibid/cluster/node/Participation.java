@@ -7,7 +7,7 @@ import io.ibid.cluster.placement.Membership;
 import io.ibid.cluster.placement.ServerInfo;
 import io.ibid.cluster.replica.ReplicaStatus;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.runtime.Release;
+import io.ibid.peer.Release;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.auth.ApiKeyFile;
 import io.ibid.server.cluster.Member;

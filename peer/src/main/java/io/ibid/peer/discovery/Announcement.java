@@ -1,7 +1,7 @@
 package io.ibid.peer.discovery;
 
 import io.ibid.core.env.PeerKey;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.ibid.peer.discovery;
 
 import io.ibid.core.env.PeerKey;
-import io.ibid.peer.transport.PeerCredential;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.util.HashMap;
 import java.util.Map;
 import javax.crypto.SecretKey;

@@ -8,7 +8,7 @@ import static io.ibid.core.threshold.DiscoveryThreshold.NEIGHBOUR_ANNOUNCEMENTS;
 import io.ibid.core.env.PeerKey;
 import io.ibid.peer.discovery.AnnouncementCipher.Readable;
 import io.ibid.peer.discovery.AnnouncementCipher.Unreadable;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.net.InetAddress;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime;
 
+import io.ibid.peer.Release;
 import static io.ibid.core.threshold.SdkThreshold.DEVICE_NAME_BYTES;
 
 import io.ibid.core.mesh.PeerDescription;

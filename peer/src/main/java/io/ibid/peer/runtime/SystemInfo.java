@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime;
 
+import io.ibid.peer.Release;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.data.Source;

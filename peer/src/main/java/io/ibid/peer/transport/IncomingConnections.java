@@ -1,5 +1,12 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.stream.MessagePipe;
+import io.ibid.peer.transport.link.SocketWire;
+import io.ibid.peer.transport.link.OpenLinks;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.link.Rejections;
+import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.peer.transport.link.PeerAuthenticator;
 import static io.ibid.core.threshold.TransportThreshold.PENDING_HANDSHAKES;
 
 import io.ibid.core.env.ConnectionFailure;

@@ -1,5 +1,6 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.core.env.Logs;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,5 +1,30 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.stream.StreamLine;
+import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.link.Wire;
+import io.ibid.peer.transport.link.SocketWire;
+import io.ibid.peer.transport.link.Rejections;
+import io.ibid.peer.transport.tls.TunnelTls;
+import io.ibid.peer.transport.stream.CustomTransport;
+import io.ibid.peer.transport.link.ShownToken;
+import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.peer.transport.link.OpenLinks;
+import io.ibid.peer.transport.tls.Tls;
+import io.ibid.peer.transport.tls.Identity;
+import io.ibid.peer.transport.stream.MessagePipe;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.login.WebClient;
+import io.ibid.peer.transport.stream.TcpConnection;
+import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.peer.transport.link.PeerAuthenticator;
+import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.peer.transport.login.LoginClient;
+import io.ibid.peer.transport.stream.CustomTransports;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.link.WebSocketWire;
+import io.ibid.peer.transport.stream.ServerAddress;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 
 import io.ibid.core.auth.Grant;

@@ -3,7 +3,7 @@
  *
  * <p>{@link io.ibid.peer.transport.Transport} implements the core's {@code Links}: a link compresses frames, bounds what waits in either direction,
  * counts bytes, and hands every event to the loop of the database, with one virtual thread per direction. Below it a {@link
- * io.ibid.peer.transport.Wire} carries the frames: a TCP socket, a WebSocket to a server, or mutual TLS over a socket, a WebSocket or
+ * io.ibid.peer.transport.link.Wire} carries the frames: a TCP socket, a WebSocket to a server, or mutual TLS over a socket, a WebSocket or
  * an application's own stream. Whom to dial, when to dial again, what a frame means and when a silent link is dead are
  * decided in the core, so that the simulator runs the same decisions.
  *

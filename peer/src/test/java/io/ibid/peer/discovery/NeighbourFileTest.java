@@ -3,7 +3,7 @@ package io.ibid.peer.discovery;
 import static io.ibid.peer.discovery.NeighbourTableTest.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.ibid.peer.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.PeerKey;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;

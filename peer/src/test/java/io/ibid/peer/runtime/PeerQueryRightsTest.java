@@ -13,7 +13,7 @@ import io.ibid.peer.runtime.remote.PeerResponse;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

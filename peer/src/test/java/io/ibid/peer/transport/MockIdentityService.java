@@ -1,5 +1,7 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
@@ -12,7 +14,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 
 /** Answers logins on loopback with certificates of a real CA, for whatever grant a test chooses. It does not sync. */
-final class MockIdentityService implements AutoCloseable {
+public final class MockIdentityService implements AutoCloseable {
     static final long HOUR_MS = 3_600_000;
 
     final CertificateAuthority authority;
@@ -25,7 +27,7 @@ final class MockIdentityService implements AutoCloseable {
     }
 
     /** Valid for an hour from this time on. */
-    static Grant grant(Permissions permissions, long issuedAtMs) {
+    public static Grant grant(Permissions permissions, long issuedAtMs) {
         return new Grant("anna", permissions, Value.Struct.EMPTY, false, issuedAtMs, issuedAtMs + HOUR_MS);
     }
 

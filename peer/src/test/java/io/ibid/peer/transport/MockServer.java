@@ -1,5 +1,6 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.stream.NetworkErrors;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import java.io.BufferedReader;

@@ -1,5 +1,10 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.login.Login;
+import io.ibid.peer.transport.login.LoginRejectedException;
+import io.ibid.peer.transport.tls.SharedKey;
 import static io.ibid.core.threshold.SyncThreshold.DIAL_SHORT_BACKOFF_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 import static io.ibid.peer.transport.MockIdentityService.HOUR_MS;

@@ -1,5 +1,10 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.PublicPoint;
+import io.ibid.peer.transport.tls.TunnelTls;
+import io.ibid.peer.transport.tls.Identity;
+import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.ChannelLink;

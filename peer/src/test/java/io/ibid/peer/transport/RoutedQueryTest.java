@@ -1,5 +1,9 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.tls.Identity;
+import io.ibid.peer.transport.tls.SharedKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;

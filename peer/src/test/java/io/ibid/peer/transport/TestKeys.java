@@ -1,5 +1,6 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.tls.PublicPoint;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
@@ -8,14 +9,14 @@ import java.security.spec.ECGenParameterSpec;
 import java.util.Base64;
 
 /** Keys made for one test. */
-final class TestKeys {
+public final class TestKeys {
     private TestKeys() {}
 
-    static KeyPair device() {
+    public static KeyPair device() {
         return pair("secp256r1");
     }
 
-    static KeyPair pair(String curve) {
+    public static KeyPair pair(String curve) {
         try {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec(curve));
@@ -25,12 +26,12 @@ final class TestKeys {
         }
     }
 
-    static byte[] point(KeyPair pair) {
+    public static byte[] point(KeyPair pair) {
         return PublicPoint.of((ECPublicKey) pair.getPublic());
     }
 
     /** As openssl prints it: base64 of PKCS#8. */
-    static String shared(KeyPair pair) {
+    public static String shared(KeyPair pair) {
         return Base64.getEncoder().encodeToString(pair.getPrivate().getEncoded());
     }
 }

@@ -1,5 +1,7 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.stream.PeerAddress;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,5 +1,21 @@
 package io.ibid.peer.transport;
 
+import io.ibid.peer.transport.stream.StreamLine;
+import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.login.Login;
+import io.ibid.peer.transport.link.Rejections;
+import io.ibid.peer.transport.stream.CustomTransport;
+import io.ibid.peer.transport.tls.Identity;
+import io.ibid.peer.transport.stream.MessagePipe;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.tls.Proof;
+import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.peer.transport.stream.PipeSocket;
+import io.ibid.peer.transport.login.LoginRenewal;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.login.ExpirationCall;
 import static io.ibid.core.threshold.TransportThreshold.CERTIFICATE_CLOCK_SKEW_MS;
 import static io.ibid.core.threshold.TransportThreshold.CONNECTION_APPROVAL_MS;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;

@@ -16,7 +16,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.PublicPoint;
+import io.ibid.peer.transport.tls.PublicPoint;
 import java.io.IOException;
 import java.security.KeyPair;
 import java.security.interfaces.ECPrivateKey;

@@ -10,7 +10,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.Transport;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.database.Databases;

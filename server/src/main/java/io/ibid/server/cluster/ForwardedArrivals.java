@@ -4,7 +4,7 @@ import static io.ibid.core.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
 
 import io.helidon.http.Headers;
 import io.helidon.websocket.WsListener;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.RequestBody;
 import io.ibid.server.routing.Exchange;

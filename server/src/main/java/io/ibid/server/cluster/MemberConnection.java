@@ -5,7 +5,7 @@ import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
 import io.helidon.common.buffers.DataReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.peer.runtime.thread.Watchdog;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.tls.ClusterTls;
 import java.io.EOFException;
 import java.io.IOException;

@@ -2,7 +2,7 @@ package io.ibid.server.sync;
 
 import io.helidon.http.Headers;
 import io.helidon.http.HttpPrologue;
-import io.ibid.peer.transport.MessagePipe;
+import io.ibid.peer.transport.stream.MessagePipe;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;

@@ -2,7 +2,7 @@ package io.ibid.server.sync;
 
 import io.helidon.http.Headers;
 import io.helidon.websocket.WsListener;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import org.jspecify.annotations.Nullable;
 
 /** Decides on which server the WebSocket of a device is served. */

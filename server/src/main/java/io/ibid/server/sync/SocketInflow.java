@@ -3,7 +3,7 @@ package io.ibid.server.sync;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 
 import io.ibid.core.env.Inflow;
-import io.ibid.peer.transport.InflowMeter;
+import io.ibid.peer.transport.stream.InflowMeter;
 import java.util.function.IntSupplier;
 
 /**

@@ -4,7 +4,7 @@ import static io.ibid.core.threshold.ListenerThreshold.HTTPS_PEM_FILE_BYTES;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.transport.Pem;
+import io.ibid.peer.transport.tls.Pem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringReader;

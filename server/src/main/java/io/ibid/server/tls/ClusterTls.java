@@ -1,6 +1,6 @@
 package io.ibid.server.tls;
 
-import io.ibid.peer.transport.PublicPoint;
+import io.ibid.peer.transport.tls.PublicPoint;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.Socket;

@@ -2,8 +2,8 @@ package io.ibid.server.tls;
 
 import static io.ibid.core.threshold.ListenerThreshold.HTTPS_CERTIFICATE_RENEWAL_MS;
 
-import io.ibid.peer.transport.CertificateAuthority;
-import io.ibid.peer.transport.CertificateAuthority.HostCertificate;
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.CertificateAuthority.HostCertificate;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.ibid.server.tls;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.transport.CertificateAuthority;
+import io.ibid.peer.transport.tls.CertificateAuthority;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;

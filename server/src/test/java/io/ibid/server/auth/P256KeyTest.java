@@ -2,7 +2,7 @@ package io.ibid.server.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.transport.PublicPoint;
+import io.ibid.peer.transport.tls.PublicPoint;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.Signature;

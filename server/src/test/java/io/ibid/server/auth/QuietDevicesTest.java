@@ -14,7 +14,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
-import io.ibid.peer.transport.ServerAddress;
+import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.RealServer;
 import java.io.IOException;
 import java.nio.file.Path;

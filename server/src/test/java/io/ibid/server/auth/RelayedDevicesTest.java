@@ -13,7 +13,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.sync.PresenceJson;
-import io.ibid.peer.transport.ServerAddress;
+import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.RealServer;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.ibid.server.auth;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.transport.PublicPoint;
+import io.ibid.peer.transport.tls.PublicPoint;
 import io.ibid.server.RealServer;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;

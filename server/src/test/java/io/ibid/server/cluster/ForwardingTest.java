@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.threshold.Tuning;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.cluster.FakeCluster.Node;

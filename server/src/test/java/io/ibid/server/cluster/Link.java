@@ -1,6 +1,6 @@
 package io.ibid.server.cluster;
 
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;

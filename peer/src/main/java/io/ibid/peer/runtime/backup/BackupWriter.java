@@ -7,7 +7,7 @@ import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
-import io.ibid.peer.runtime.Release;
+import io.ibid.peer.Release;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

@@ -14,7 +14,7 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;

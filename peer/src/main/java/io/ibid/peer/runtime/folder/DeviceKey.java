@@ -5,7 +5,7 @@ import io.ibid.core.env.Signatures;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
-import io.ibid.peer.transport.PublicPoint;
+import io.ibid.peer.transport.tls.PublicPoint;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,7 +3,7 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
-import io.ibid.peer.transport.LoginStore;
+import io.ibid.peer.transport.login.LoginStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

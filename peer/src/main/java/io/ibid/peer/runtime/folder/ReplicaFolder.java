@@ -7,7 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
-import io.ibid.peer.transport.CertificateAuthority;
+import io.ibid.peer.transport.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.ibid.peer.runtime.sync;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.revocation.Revocations;
-import io.ibid.peer.transport.RevocationStore;
+import io.ibid.peer.transport.login.RevocationStore;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;

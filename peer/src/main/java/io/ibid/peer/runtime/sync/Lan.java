@@ -16,7 +16,7 @@ import io.ibid.peer.discovery.Neighbour;
 import io.ibid.peer.discovery.NeighbourFile;
 import io.ibid.peer.discovery.NeighbourTable;
 import io.ibid.peer.runtime.thread.Loop;
-import io.ibid.peer.transport.PeerAddress;
+import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.Transport;
 import java.io.IOException;
 import java.util.HashMap;

@@ -2,7 +2,7 @@ package io.ibid.peer.runtime.sync;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.peer.discovery.Discovery;
-import io.ibid.peer.transport.SharedKey;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

@@ -2,7 +2,7 @@ package io.ibid.peer.runtime.sync;
 
 import io.ibid.core.auth.Login;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.transport.PeerCredential;
+import io.ibid.peer.transport.tls.PeerCredential;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;

@@ -1,0 +1,87 @@
+package io.ibid.peer.transport.link;
+
+import static io.ibid.core.threshold.TransportThreshold.LINK_COMPRESSION_MIN_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
+
+import java.util.Arrays;
+import net.jpountz.lz4.LZ4Compressor;
+import net.jpountz.lz4.LZ4Exception;
+import net.jpountz.lz4.LZ4Factory;
+import net.jpountz.lz4.LZ4SafeDecompressor;
+
+/**
+ * Compresses and expands the messages of a frame. A frame is a channel byte, a byte of version (high four bits) and flags (low
+ * four), then messages; with the flag {@link #LZ4} the messages are a varint of their size followed by one LZ4 block.
+ *
+ * <p>The pure Java codec: 35 us for 16 KiB against 11 us in native code, and in exchange nothing to unpack at start and no memory
+ * access that hostile bytes could steer. Immutable.
+ */
+final class FrameCodec {
+    /** The channel byte and the byte of version and flags. */
+    static final int PREFIX_BYTES = 2;
+
+    private static final int LZ4 = 1;
+
+    private final LZ4Compressor compressor = LZ4Factory.safeInstance().fastCompressor();
+    private final LZ4SafeDecompressor decompressor = LZ4Factory.safeInstance().safeDecompressor();
+
+    /** The frame with its messages compressed, or the same array when that does not make it shorter. */
+    byte[] compress(byte[] frame) {
+        int length = frame.length - PREFIX_BYTES;
+        if (!LINK_COMPRESSION_MIN_BYTES.isReachedBy(length)) {
+            return frame;
+        }
+        byte[] out = new byte[frame.length];
+        out[0] = frame[0];
+        out[1] = (byte) (frame[1] | LZ4);
+        int at = PREFIX_BYTES;
+        for (int rest = length; ; rest >>>= 7) {
+            if (rest < 0x80) {
+                out[at++] = (byte) rest;
+                break;
+            }
+            out[at++] = (byte) (rest | 0x80);
+        }
+        try {
+            int compressed = compressor.compress(frame, PREFIX_BYTES, length, out, at, out.length - at - 1);
+            return Arrays.copyOf(out, at + compressed);
+        } catch (LZ4Exception doesNotShrink) {
+            return frame;
+        }
+    }
+
+    /** The frame as its sender gave it to {@link #compress}. */
+    byte[] expand(byte[] frame) throws FrameException {
+        if ((frame[1] & LZ4) == 0) {
+            return frame;
+        }
+        int at = PREFIX_BYTES;
+        long length = 0;
+        for (int shift = 0; ; shift += 7) {
+            if (at == frame.length || shift > 28) {
+                throw new FrameException("a compressed frame does not declare its size");
+            }
+            byte part = frame[at++];
+            length |= (long) (part & 0x7f) << shift;
+            if (part >= 0) {
+                break;
+            }
+        }
+        if (LINK_FRAME_BYTES.isExceededBy(PREFIX_BYTES + length)) {
+            throw new FrameException("a compressed frame declares " + length + " bytes; "
+                    + (LINK_FRAME_BYTES.value() - PREFIX_BYTES) + " are allowed");
+        }
+        byte[] out = new byte[PREFIX_BYTES + (int) length];
+        out[0] = frame[0];
+        out[1] = (byte) (frame[1] & ~LZ4);
+        try {
+            int expanded = decompressor.decompress(frame, at, frame.length - at, out, PREFIX_BYTES, (int) length);
+            if (expanded != length) {
+                throw new FrameException("a compressed frame declares " + length + " bytes and holds " + expanded);
+            }
+        } catch (LZ4Exception malformed) {
+            throw new FrameException("a compressed frame is malformed");
+        }
+        return out;
+    }
+}

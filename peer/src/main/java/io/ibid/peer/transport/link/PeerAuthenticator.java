@@ -1,0 +1,157 @@
+package io.ibid.peer.transport.link;
+
+import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.stream.MessagePipe;
+import io.ibid.peer.transport.stream.PipeSocket;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.tls.Proof;
+import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.peer.transport.tls.Tls;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.tls.Identity;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.LinkProfile;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows what this peer can prove and what it demands, and turns connections with other peers into authenticated wires. A connection uses
+ * mutual TLS if this peer has a shared key, if its {@link Identity} demands certificates, or if it may lead to another machine. Any thread
+ * but the loop's.
+ */
+public final class PeerAuthenticator {
+    private final Tls tls;
+    private final Logins logins;
+
+    /** Null on a device, whose identity comes from its logins. */
+    private volatile @Nullable Identity serverIdentity;
+
+    public PeerAuthenticator(Tls tls, Logins logins) {
+        this.tls = tls;
+        this.logins = logins;
+    }
+
+    public void actAsServer(Identity identity) {
+        serverIdentity = identity;
+    }
+
+    public Identity identity() {
+        Identity server = serverIdentity;
+        return server == null ? logins.identity() : server;
+    }
+
+    /** Whether this peer can authenticate to other peers now. */
+    public boolean canAuthenticate() {
+        return tls.hasSharedKey() || identity().isValid();
+    }
+
+    /** Whether this peer has a shared key or a server, and so may connect beyond loopback. */
+    public boolean mayLeaveMachine() {
+        return tls.hasSharedKey() || identity().mode() != Identity.Mode.ANONYMOUS;
+    }
+
+    public boolean usesTls(boolean isLoopback) {
+        return usesTls(identity(), isLoopback);
+    }
+
+    private boolean usesTls(Identity identity, boolean isLoopback) {
+        return tls.hasSharedKey() || !identity.allowsPlainTcp(isLoopback);
+    }
+
+    /** Whether this peer has something to authenticate with that does not come from a login at this URL. */
+    public boolean hasCredentialBesides(ServerAddress url) {
+        return tls.hasSharedKey() || logins.hasServerBesides(url);
+    }
+
+    /**
+     * Why a login at this peer's own HTTP port does not admit a remote peer; null if it does. A small peer knows only development logins, which
+     * its port grants only within this machine. They give every right, so a peer that enforces permissions refuses them.
+     */
+    @Nullable
+    public String whyLoginsAreRefused() {
+        return serverIdentity == null ? new Proof.None().whyObsolete(identity()) : null;
+    }
+
+    /** Fails before a dial whose handshake could not succeed. */
+    public void requireCredential(boolean isLoopback) throws IOException {
+        Identity identity = awaitIdentity(isLoopback);
+        if (usesTls(identity, isLoopback) && !tls.hasSharedKey() && !identity.isValid()) {
+            throw new ConnectionException(ConnectionFailure.Kind.NO_CREDENTIAL, String.valueOf(identity.defect()));
+        }
+    }
+
+    /** A device that has just started waits for its first login, in place of failing a connection. */
+    private Identity awaitIdentity(boolean isLoopback) throws IOException {
+        if (!tls.hasSharedKey() && serverIdentity == null && mayLeaveMachine()) {
+            logins.awaitFirstLogin(isLoopback);
+        }
+        return identity();
+    }
+
+    /**
+     * Runs the TLS handshake if one is needed. Closes the socket when it fails.
+     *
+     * @param isConfigured whether this side dialled a configured address
+     */
+    public SocketWire authenticate(Socket socket, boolean isDialler, boolean isConfigured) throws IOException {
+        try {
+            socket.setTcpNoDelay(true);
+            String address = PeerAddress.of((InetSocketAddress) socket.getRemoteSocketAddress())
+                    .toString();
+            boolean isLoopback = socket.getInetAddress().isLoopbackAddress();
+            Identity identity = awaitIdentity(isLoopback);
+            if (!usesTls(identity, isLoopback)) {
+                SocketWire.Path path = new SocketWire.Path(address, "tcp", LinkProfile.LAN, isConfigured);
+                return new SocketWire(socket, path);
+            }
+            return secure(
+                    socket, isDialler, identity, new SocketWire.Path(address, "tls", LinkProfile.LAN, isConfigured));
+        } catch (IOException | RuntimeException failed) {
+            NetworkErrors.closeOrWarn(socket);
+            throw failed;
+        }
+    }
+
+    /** Runs the TLS handshake inside the pipe, whose other end may be anywhere. Closes the pipe when it fails. */
+    public SocketWire authenticate(MessagePipe pipe, boolean isDialler) throws IOException {
+        Socket socket = new PipeSocket(pipe, null);
+        try {
+            SocketWire.Path path = new SocketWire.Path(pipe.remoteAddress(), pipe.transport(), pipe.profile(), false);
+            return secure(socket, isDialler, awaitIdentity(false), path);
+        } catch (IOException | RuntimeException failed) {
+            NetworkErrors.closeOrWarn(socket);
+            throw failed;
+        }
+    }
+
+    private SocketWire secure(Socket socket, boolean isDialler, Identity identity, SocketWire.Path path)
+            throws IOException {
+        return new SocketWire(socket, tls.secure(socket, isDialler, identity), path);
+    }
+
+    public OpenLinks.Validity validityOf(SocketWire wire) {
+        return new OpenLinks.Validity() {
+            private @Nullable PeerCredential shown =
+                    wire.proof() instanceof Proof.ByCertificate proof ? proof.own() : null;
+
+            @Override
+            public @Nullable String whyObsolete() {
+                return wire.proof().whyObsolete(identity());
+            }
+
+            @Override
+            public synchronized byte @Nullable [] renewal() {
+                PeerCredential current = shown == null ? null : identity().credential();
+                if (current == null || current.equals(shown)) {
+                    return null;
+                }
+                shown = current;
+                return Proof.ByCertificate.renewal(current);
+            }
+        };
+    }
+}

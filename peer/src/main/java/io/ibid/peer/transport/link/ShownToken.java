@@ -1,0 +1,43 @@
+package io.ibid.peer.transport.link;
+
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.login.Login;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/** The token that a link to a server has shown last. The server ends the link when that token expires. Thread-safe. */
+public final class ShownToken implements OpenLinks.Validity {
+    private final Logins logins;
+    private final ServerAddress server;
+    private volatile String token;
+
+    public ShownToken(Logins logins, ServerAddress server, String token) {
+        this.logins = logins;
+        this.server = server;
+        this.token = token;
+    }
+
+    public byte[] bytes() {
+        return token.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    public void refused() {
+        logins.refused(server, token);
+    }
+
+    @Override
+    public @Nullable String whyObsolete() {
+        return null;
+    }
+
+    @Override
+    public synchronized byte @Nullable [] renewal() {
+        Login login = logins.current(server);
+        if (login == null || login.credential().equals(token)) {
+            return null;
+        }
+        token = login.credential();
+        return bytes();
+    }
+}

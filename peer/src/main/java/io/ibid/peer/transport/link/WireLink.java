@@ -1,0 +1,390 @@
+package io.ibid.peer.transport.link;
+
+import io.ibid.peer.transport.stream.NetworkErrors;
+import static io.ibid.core.threshold.TransportThreshold.LINK_FLUSH_MS;
+import static io.ibid.core.threshold.TransportThreshold.LINK_LINGER_MS;
+import static io.ibid.core.threshold.TransportThreshold.LINK_RECEIVE_QUEUE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LINK_SEND_QUEUE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LINK_WRITE_BATCH_BYTES;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Inflow;
+import io.ibid.core.env.Link;
+import io.ibid.core.env.LinkProfile;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.threshold.Threshold;
+import io.ibid.core.value.Value;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * A connection as the core sees it. A reading thread, and a writing one as long as there is something to write, move frames; the methods of
+ * {@link Link} and all calls of the handler are on the loop.
+ *
+ * <p>Threads are virtual, because a server has thousands of links. But a process dials few partners, and a change that comes from one of
+ * them should not wait until one thread after another has woken: a platform thread reads there, which the system wakes itself and which
+ * may borrow the loop.
+ *
+ * <p>Both directions are bounded. What the core queues beyond {@code LINK_SEND_QUEUE_BYTES} shows a partner that does not read: the
+ * link is cut. Frames that the loop has not taken yet stop the reading thread at {@code LINK_RECEIVE_QUEUE_BYTES}, and so, by TCP,
+ * the partner.
+ *
+ * <p>Closing is in an order that lets the last frame (an ERROR, usually) arrive: write what is queued, end our stream, read until
+ * the partner ends its own, only then close. A socket closed with unread bytes would reset the connection and take that frame with it.
+ */
+final class WireLink implements Link {
+    private static final Logger log = Logs.of(WireLink.class);
+
+    private static final Outgoing END = new Outgoing(new byte[0], false);
+
+    private static final ThreadFactory WRITERS =
+            Thread.ofVirtual().name("ibid-write").factory();
+
+    private final Wire wire;
+    private final boolean dialler;
+    private final String remoteAddress;
+    private final Executor loop;
+    private final Executor soon;
+    private final FrameCodec codec = new FrameCodec();
+    private final Consumer<WireLink> onEnd;
+    private final Rejections rejections;
+
+    private final Queue<Outgoing> queue = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean writing = new AtomicBoolean();
+    private final AtomicLong queuedBytes = new AtomicLong();
+    private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicLong receivedBytes = new AtomicLong();
+    private final Semaphore undelivered = new Semaphore(LINK_RECEIVE_QUEUE_BYTES.intValue());
+    private final CountDownLatch written = new CountDownLatch(1);
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    private volatile @Nullable Handler handler;
+    private boolean closing;
+    private volatile @Nullable String reason;
+    private volatile @Nullable Remote remote;
+    /** Closed while reading is paused. */
+    private volatile CountDownLatch readable = new CountDownLatch(0);
+
+    /** @param metadata what the identity service says about the peer */
+    record Remote(PeerKey key, Value.Struct metadata) {}
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Outgoing(byte[] frame, boolean compressible) {}
+
+    /** @param soon as {@code loop}, but may run a task at once in the calling thread, which must be a platform thread */
+    WireLink(
+            Wire wire, boolean dialler, Executor loop, Executor soon, Rejections rejections, Consumer<WireLink> onEnd) {
+        this.wire = wire;
+        this.dialler = dialler;
+        this.remoteAddress = wire.remoteAddress();
+        this.loop = loop;
+        this.soon = soon;
+        this.rejections = rejections;
+        this.onEnd = onEnd;
+    }
+
+    /** Begins to read and write; the handler is told everything from now on. On the loop, once. */
+    void start(Handler receiver) {
+        handler = receiver;
+        Thread.Builder reader = dialler ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
+        reader.name("ibid-read-" + remoteAddress).start(this::read);
+    }
+
+    @Override
+    public void send(byte[] frame, boolean compressible) {
+        if (closing) {
+            return;
+        }
+        if (LINK_SEND_QUEUE_BYTES.isExceededBy(queuedBytes.addAndGet(frame.length))) {
+            cut("the send queue exceeds " + LINK_SEND_QUEUE_BYTES.value() + " bytes: the remote peer is not reading");
+            return;
+        }
+        enqueue(new Outgoing(frame, compressible));
+    }
+
+    /** An idle link has no writing thread, whose stack would take more than all that the link keeps. */
+    private void enqueue(Outgoing next) {
+        queue.add(next);
+        if (writing.compareAndSet(false, true)) {
+            WRITERS.newThread(this::write).start();
+        }
+    }
+
+    @Override
+    public long queuedBytes() {
+        return queuedBytes.get();
+    }
+
+    @Override
+    public void pauseReading() {
+        readable = new CountDownLatch(1);
+        if (reason != null) { // the link is ending, and the reading thread must be able to see that
+            resumeReading();
+        }
+    }
+
+    @Override
+    public void resumeReading() {
+        readable.countDown();
+    }
+
+    @Override
+    public void close(String why) {
+        if (closing) {
+            return;
+        }
+        closing = true;
+        if (reason == null) {
+            reason = why;
+        }
+        resumeReading();
+        enqueue(END);
+        Thread.ofVirtual().name("ibid-close-" + remoteAddress).start(this::closeInOrder);
+    }
+
+    /** Loop. See {@link Handler#renewed}. */
+    void renew(byte[] credential) {
+        if (handler == null) {
+            close("the login was renewed");
+        } else if (!closing) {
+            handler.renewed(credential);
+        }
+    }
+
+    /** Ends the connection now, without flushing. Any thread. */
+    void cut(String why) {
+        if (reason == null) {
+            reason = why;
+        }
+        resumeReading();
+        try {
+            wire.close();
+        } catch (IOException notClosed) {
+            log.warn("{}: cannot close the connection: {}", remoteAddress, notClosed.getMessage());
+        }
+    }
+
+    @Override
+    public String transport() {
+        return wire.transport();
+    }
+
+    @Override
+    public LinkProfile profile() {
+        return wire.profile();
+    }
+
+    @Override
+    public byte[] credential() {
+        return wire.credential();
+    }
+
+    @Override
+    public void credentialRefused() {
+        wire.credentialRefused();
+    }
+
+    @Override
+    public byte[] authenticate(byte[] peerKey, boolean claimsServer, byte[] credential) {
+        Grant grant = wire.authenticate(peerKey, claimsServer, credential);
+        remote = new Remote(PeerKey.of(peerKey), grant.metadata());
+        return grant.encode();
+    }
+
+    /** Null until the remote peer is authenticated. Any thread. */
+    @Nullable
+    Remote remote() {
+        return remote;
+    }
+
+    @Override
+    public String remoteAddress() {
+        return remoteAddress;
+    }
+
+    @Override
+    public boolean isDialler() {
+        return dialler;
+    }
+
+    @Override
+    public long sentBytes() {
+        return sentBytes.get();
+    }
+
+    @Override
+    public long receivedBytes() {
+        return receivedBytes.get();
+    }
+
+    @Override
+    public Inflow inflow() {
+        return wire.inflow();
+    }
+
+    private void write() {
+        try {
+            do {
+                if (!writeQueued()) {
+                    if (!wire.isClosed()) {
+                        wire.finish();
+                    }
+                    written.countDown(); // and no thread begins again
+                    return;
+                }
+                writing.set(false);
+            } while (!queue.isEmpty() && writing.compareAndSet(false, true));
+        } catch (IOException failed) {
+            cut(NetworkErrors.describe(failed));
+            written.countDown();
+        }
+    }
+
+    /** Writes all that waits; false when the end was among it. */
+    @SuppressWarnings("ReferenceEquality") // the end is one object
+    private boolean writeQueued() throws IOException {
+        List<byte[]> gathered = new ArrayList<>();
+        for (Outgoing first = queue.poll(); first != null; first = queue.poll()) {
+            if (first == END) {
+                return false;
+            }
+            int length = 0;
+            long taken = 0;
+            for (Outgoing next = first;
+                    next != null;
+                    next = LINK_WRITE_BATCH_BYTES.isReachedBy(length) ? null : takeIfThere()) {
+                byte[] frame = next.compressible() ? codec.compress(next.frame()) : next.frame();
+                gathered.add(frame);
+                length += frame.length;
+                taken += next.frame().length;
+            }
+            sentBytes.addAndGet(wire.write(gathered));
+            gathered.clear();
+            if (queuedBytes.addAndGet(-taken) == 0 && awaitsDrain()) {
+                onLoop(this::drained);
+            }
+        }
+        return true;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // the end is one object
+    private @Nullable Outgoing takeIfThere() {
+        return queue.peek() == END ? null : queue.poll();
+    }
+
+    /** A session sends its HELLO before it becomes the handler. */
+    private boolean awaitsDrain() {
+        Handler current = handler;
+        return current == null || current.awaitsDrain();
+    }
+
+    private void drained() {
+        if (handler != null && !closing) {
+            handler.drained();
+        }
+    }
+
+    private void read() {
+        String end = NetworkErrors.CLOSED_BY_REMOTE;
+        try {
+            for (byte[] frame = wire.read(); frame != null; frame = wire.read()) {
+                receivedBytes.addAndGet(wire.bytesOf(frame));
+                deliver(codec.expand(frame));
+                readable.await();
+            }
+        } catch (FrameException garbage) {
+            end = String.valueOf(garbage.getMessage());
+            warnOfInvalidFrame(end);
+            onLoop(() -> {
+                if (handler != null) {
+                    handler.failing(garbage.failure());
+                }
+            });
+        } catch (IOException failed) {
+            end = NetworkErrors.describe(failed);
+        } catch (InterruptedException stopped) {
+            end = "the reading thread was interrupted";
+        } finally {
+            end(end);
+        }
+    }
+
+    /** The failures of a dialled link are reported by its dialer. */
+    private void warnOfInvalidFrame(String cause) {
+        String host = remoteAddress.substring(0, Math.max(0, remoteAddress.lastIndexOf(':')));
+        if (!dialler && rejections.isNew(host, cause)) {
+            log.warn("{}: {}; the connection is closed", remoteAddress, cause);
+        }
+    }
+
+    private void deliver(byte[] frame) throws InterruptedException {
+        int permits = Math.min(frame.length, LINK_RECEIVE_QUEUE_BYTES.intValue());
+        LINK_RECEIVE_QUEUE_BYTES.observe(undelivered.availablePermits() < permits);
+        undelivered.acquire(permits);
+        run(dialler ? soon : loop, () -> {
+            undelivered.release(permits);
+            if (handler != null && !closing) {
+                handler.received(frame);
+            }
+        });
+    }
+
+    /** Only waits, so that a remote peer that does not read cannot keep the link open. */
+    private void closeInOrder() {
+        try {
+            if (await(written, LINK_FLUSH_MS)) {
+                await(ended, LINK_LINGER_MS);
+            }
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+        } finally {
+            cut("closed");
+        }
+    }
+
+    private static boolean await(CountDownLatch latch, Threshold timeoutMs) throws InterruptedException {
+        return !timeoutMs.observe(!latch.await(timeoutMs.value(), TimeUnit.MILLISECONDS));
+    }
+
+    private void end(String why) {
+        ended.countDown();
+        cut(why);
+        enqueue(END);
+        onEnd.accept(this);
+        String told = reason == null ? "closed" : reason;
+        onLoop(() -> {
+            closing = true;
+            if (handler != null) {
+                handler.closed(told);
+                handler = null;
+            }
+        });
+    }
+
+    private void onLoop(Runnable task) {
+        run(loop, task);
+    }
+
+    private void run(Executor executor, Runnable task) {
+        try {
+            executor.execute(task);
+        } catch (RejectedExecutionException loopHasStopped) {
+            cut("the database is closed");
+        }
+    }
+}

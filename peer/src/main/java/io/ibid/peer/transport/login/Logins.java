@@ -1,0 +1,440 @@
+package io.ibid.peer.transport.login;
+
+import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.tls.Identity;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
+
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The logins of this device, by server. A login yields a token for the sessions with that server, and a certificate for those with other
+ * peers. Together the logins make up the device's {@link Identity}. Any thread but the loop's; blocks.
+ */
+public final class Logins {
+    /** The provider of servers in development: one shared token for everybody. */
+    public static final String DEVELOPMENT = "__playgroundProvider";
+
+    /** The {@code error.code} with which a server rejects a login for a database that it does not serve. */
+    public static final String UNKNOWN_DATABASE = "unknown-database";
+
+    private static final Logger log = Logs.of(Logins.class);
+
+    private final LoginClient client;
+    private final Runnable onChange;
+    private final KeptLogins logins = new KeptLogins();
+    private volatile Runnable listener = () -> {};
+
+    /** Guards the fields below it, and the accounts. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final Condition changed = lock.newCondition();
+    /** In the order in which the servers were named. */
+    private final Map<ServerAddress, Account> accounts = new LinkedHashMap<>();
+
+    private Set<String> dialled = Set.of();
+    private boolean closed;
+
+    private record Secret(String provider, String token) {
+        /** Without the token. */
+        @Override
+        public String toString() {
+            return provider;
+        }
+    }
+
+    /** How this process logs in at one server, and what has become of its attempts. */
+    private final class Account {
+        final ServerAddress server;
+        final LoginRenewal renewal;
+        /** A guest's login serves only the sessions with its server, and is no part of the identity. */
+        final boolean isGuest;
+        /** Null if the application logs in itself. */
+        volatile @Nullable Secret secret;
+        /** The provider that was last named; null until there is one. */
+        @Nullable
+        String provider;
+
+        int running;
+        /** Why the last attempt failed; null after a success. */
+        @Nullable
+        ConnectionFailure failure;
+        /** The failure that a dial has last passed on. */
+        @Nullable
+        ConnectionFailure reported;
+
+        Account(ServerAddress server, boolean isGuest) {
+            this.server = server;
+            this.isGuest = isGuest;
+            this.renewal = new LoginRenewal("ibid-login-" + server, () -> current(server), left -> {
+                if (!left.isZero()) { // otherwise the dialer logs in, with its own backoff
+                    tryToRenew(this);
+                }
+            });
+        }
+
+        boolean hasNewFailure() {
+            return failure != null && !failure.equals(reported);
+        }
+
+        /** Until a login or a named provider shows that the server is one for development, it is assumed to have a provider. */
+        boolean requiresCredentials() {
+            Login last = logins.get(server.toString());
+            if (last != null && last.requiresCredentials()) {
+                return true;
+            }
+            return provider == null ? last == null : !provider.equals(DEVELOPMENT);
+        }
+    }
+
+    /** @param onChange runs, without the lock, whenever the identity or a login may have changed */
+    public Logins(LoginClient client, Runnable onChange) {
+        this.client = client;
+        this.onChange = onChange;
+    }
+
+    /** From now on logins are remembered there, and those of an earlier process are good again. */
+    public void keepIn(LoginStore store) {
+        logins.keepIn(store);
+    }
+
+    /** From now on the revocations that a login brings are stored there, before its certificate is used. */
+    public void keepRevocationsIn(RevocationStore store) {
+        client.keepRevocationsIn(store);
+    }
+
+    /**
+     * Declares that the application logs in at this server itself.
+     *
+     * @param onLoginChanged called after each login, and when the server no longer accepts one
+     */
+    public void expect(ServerAddress server, Runnable onLoginChanged) {
+        listener = onLoginChanged;
+        update(() -> accountAt(server));
+    }
+
+    /** From now on this device logs in at the server with this token, and renews the login at half its lifetime while it dials the server. */
+    public void use(ServerAddress server, String provider, String token) {
+        change(() -> {
+            Account account = accountAt(server);
+            account.secret = new Secret(provider, token);
+            account.provider = provider;
+            adjustRenewals();
+        });
+    }
+
+    /** As {@link #use}, but the login does not identify this device to other peers. */
+    public void useAsGuest(ServerAddress server, String provider, String token) {
+        update(() -> accounts.putIfAbsent(server, new Account(server, true)));
+        use(server, provider, token);
+    }
+
+    /** These addresses are dialled now, and no others. */
+    public void onDialling(Collection<String> addresses) {
+        update(() -> {
+            dialled = Set.copyOf(addresses);
+            adjustRenewals();
+        });
+    }
+
+    private void adjustRenewals() {
+        for (Account account : accounts.values()) {
+            if (!closed && account.secret != null && dialled.contains(account.server.toString())) {
+                account.renewal.start();
+            } else {
+                account.renewal.stop();
+            }
+        }
+    }
+
+    /** The login that is valid now; null when there is none. */
+    public @Nullable Login current(ServerAddress server) {
+        Login login = logins.get(server.toString());
+        return login != null && login.isValid() ? login : null;
+    }
+
+    boolean isLoggingIn(ServerAddress server) {
+        return locked(() -> accountAt(server).running > 0);
+    }
+
+    /** Forgets the login and the token. A login that is in flight is discarded. */
+    public void forget(ServerAddress server) {
+        change(() -> {
+            logins.remove(server.toString());
+            Account before = accountAt(server);
+            before.renewal.stop();
+            accounts.put(server, new Account(server, before.isGuest));
+        });
+    }
+
+    /** The server does not accept the credential, although it has not expired: a new login is needed. Does not block. */
+    public void refused(ServerAddress server, String credential) {
+        Thread.ofVirtual()
+                .name("ibid-login-refused")
+                .start(() -> change(() -> {
+                    Login login = current(server);
+                    if (!closed && login != null && login.credential().equals(credential)) {
+                        logins.put(server.toString(), login.ended());
+                    }
+                }));
+    }
+
+    /** Nobody waits for a login any more. */
+    public void close() {
+        update(() -> {
+            closed = true;
+            adjustRenewals();
+        });
+    }
+
+    /** The certificate is that of the first server with a valid one, or else the first that has expired. */
+    public Identity identity() {
+        return locked(() -> {
+            List<Account> own = ownAccounts();
+            if (own.isEmpty()) {
+                return Identity.ANONYMOUS;
+            }
+            Identity.Mode mode = own.stream().anyMatch(Account::requiresCredentials)
+                    ? Identity.Mode.CERTIFIED
+                    : Identity.Mode.DEVELOPMENT;
+            PeerCredential expired = null;
+            for (Account account : own) {
+                Login login = logins.get(account.server.toString());
+                // A development server must not vouch for peers of a device that also has a real login.
+                if (login == null
+                        || login.peerCredential() == null
+                        || (mode == Identity.Mode.CERTIFIED && !login.requiresCredentials())) {
+                    continue;
+                }
+                if (login.isValid()) {
+                    return new Identity(mode, login.peerCredential(), true);
+                }
+                expired = expired == null ? login.peerCredential() : expired;
+            }
+            return new Identity(mode, expired, false);
+        });
+    }
+
+    /** Whether the application logs in at this URL itself, or a login there has brought a certificate. Small peers issue none. */
+    public boolean isKnownServer(ServerAddress url) {
+        Login last = logins.get(url.toString());
+        return (last != null && last.peerCredential() != null)
+                || locked(() -> ownAccounts().stream()
+                        .anyMatch(account -> account.server.equals(url) && account.secret == null));
+    }
+
+    public boolean hasServerBesides(ServerAddress url) {
+        return locked(() -> ownAccounts().stream().anyMatch(account -> !account.server.equals(url)));
+    }
+
+    private List<Account> ownAccounts() {
+        return accounts.values().stream().filter(account -> !account.isGuest).toList();
+    }
+
+    /** Waits for a while if a connection depends on a login that has neither succeeded nor failed yet. */
+    public void awaitFirstLogin(boolean isLoopback) throws IOException {
+        long leftNs = TimeUnit.MILLISECONDS.toNanos(LOGIN_WAIT_MS.value());
+        lock.lock();
+        try {
+            while (!closed
+                    && !identity().allowsPlainTcp(isLoopback)
+                    && ownAccounts().stream()
+                            .allMatch(account -> account.failure == null && current(account.server) == null)
+                    && !LOGIN_WAIT_MS.observe(leftNs <= 0)) {
+                leftNs = changed.awaitNanos(leftNs);
+            }
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * Waits until there is a login or a token to get one with, until the application's login fails for a new cause, or until the application
+     * has had enough time to begin one.
+     *
+     * @return why there is no login, in case there is none
+     */
+    private ConnectionFailure await(ServerAddress server) throws IOException {
+        long leftNs = TimeUnit.MILLISECONDS.toNanos(LOGIN_WAIT_MS.value());
+        lock.lock();
+        try {
+            Account account = accountAt(server);
+            while (!closed && current(server) == null && account.secret == null && !account.hasNewFailure()) {
+                if (!LOGIN_WAIT_MS.observe(leftNs <= 0)) {
+                    leftNs = changed.awaitNanos(leftNs);
+                } else if (account.running > 0 && account.failure == null) {
+                    changed.await();
+                } else {
+                    break;
+                }
+                account = accountAt(server);
+            }
+            account.reported = account.failure;
+            return Objects.requireNonNullElse(
+                    account.failure,
+                    new ConnectionFailure(ConnectionFailure.Kind.NO_CREDENTIAL, "not logged in to this server"));
+        } catch (InterruptedException e) {
+            throw interrupted(e);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private static IOException interrupted(InterruptedException cause) {
+        Thread.currentThread().interrupt();
+        return new IOException("interrupted while waiting for a login", cause);
+    }
+
+    /**
+     * The credential for a session's handshake; waits for a while when nobody has logged in yet. A saved login that was made with another
+     * token serves only as long as the present token does not get one.
+     */
+    public String credential(ServerAddress server) throws IOException {
+        ConnectionFailure failure = await(server);
+        Account account = locked(() -> accountAt(server));
+        Secret secret = account.secret;
+        Login login = current(server);
+        if (secret != null && login == null) {
+            return login(server, secret.provider(), secret.token()).credential();
+        }
+        if (secret != null
+                && login != null
+                && !login.secretHash().equals(client.hash(secret.provider(), secret.token()))) {
+            tryToRenew(account);
+            login = current(server);
+        }
+        if (login == null) {
+            throw new ConnectionException(failure);
+        }
+        return login.credential();
+    }
+
+    private void tryToRenew(Account account) {
+        Secret secret = account.secret;
+        try {
+            if (secret != null) {
+                login(account.server, secret.provider(), secret.token());
+            }
+        } catch (IOException | IbidException failed) {
+            log.debug("the renewal at {} will be retried: {}", account.server, failed.getMessage());
+        }
+    }
+
+    /**
+     * Logs in. The dialer of this server reports a failure too, so that it is logged also when the application ignores it.
+     *
+     * @throws LoginRejectedException when the server rejects the token; its reason is in the message
+     * @throws IOException when the server is not reached, cannot reach its provider, or does not speak this protocol; the message names the
+     *     cause
+     */
+    public Login login(ServerAddress server, String provider, String token) throws IOException {
+        Account account = locked(() -> accountAt(server));
+        change(() -> {
+            account.provider = provider;
+            account.running++;
+        });
+        try {
+            Login login = client.login(server, provider, token, authority -> obeys(account, authority));
+            change(() -> recordSuccess(account, login));
+            return login;
+        } catch (IbidException refused) {
+            update(() -> recordFailure(account, NetworkErrors.classify(refused)));
+            throw refused;
+        } catch (IOException failed) {
+            ConnectionFailure cause = NetworkErrors.classify(failed);
+            log.debug("login at {} failed: {}", server, failed.toString());
+            update(() -> recordFailure(account, cause));
+            throw new ConnectionException(cause);
+        } finally {
+            update(() -> account.running--);
+        }
+    }
+
+    /** A device obeys the revocations of the authority that identifies it, and not those of a further server. */
+    private boolean obeys(Account account, PeerKey authority) {
+        Identity identity = identity();
+        PeerCredential present = identity.isValid() ? identity.credential() : null;
+        return !account.isGuest
+                && (present == null || present.authorityKey().equals(authority) || !hasServerBesides(account.server));
+    }
+
+    private void recordSuccess(Account account, Login login) {
+        if (closed || accounts.get(account.server) != account) {
+            throw new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED,
+                    "the login was discarded, because the application logged out or closed the database meanwhile");
+        }
+        logins.put(account.server.toString(), login);
+        account.failure = null;
+        account.reported = null;
+    }
+
+    /** While an earlier login is valid no dial fails for want of one, so a failed renewal is logged here. */
+    private void recordFailure(Account account, ConnectionFailure cause) {
+        if (!closed
+                && current(account.server) != null
+                && !cause.equals(account.failure)
+                && !Thread.currentThread().isInterrupted()) {
+            log.warn(
+                    "cannot renew the login at {}: {}; sync ends when the current login expires",
+                    account.server,
+                    cause.text());
+        }
+        account.failure = cause;
+    }
+
+    private Account accountAt(ServerAddress server) {
+        return accounts.computeIfAbsent(server, none -> new Account(server, false));
+    }
+
+    /** As {@link #update}, for a change that may affect a login or the identity. */
+    private void change(Runnable change) {
+        update(() -> {
+            change.run();
+            accounts.values().forEach(account -> account.renewal.onLoginChanged());
+        });
+        onChange.run();
+        listener.run();
+    }
+
+    /** Changes the guarded state and wakes the connections that wait for a login. */
+    private void update(Runnable change) {
+        lock.lock();
+        try {
+            change.run();
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private <T> T locked(Supplier<T> read) {
+        lock.lock();
+        try {
+            return read.get();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

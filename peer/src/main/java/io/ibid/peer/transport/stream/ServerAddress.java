@@ -1,0 +1,104 @@
+package io.ibid.peer.transport.stream;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A server, or a small peer that listens for WebSockets, by its URL: {@code https://host[:port]}, {@code wss://…}, and without TLS {@code http://…} and {@code ws://…}. Sync is served
+ * at {@code /_ditto}, which is appended unless the path ends in it.
+ *
+ * @param uri with the scheme ws or wss and the whole path
+ */
+public record ServerAddress(URI uri) {
+    private static final String SYNC_PATH = "/_ditto";
+
+    /** Under the sync path of a small peer, the WebSocket in which peers authenticate each other by TLS. */
+    public static final String PEER_PATH = "/peer";
+
+    /** Whether a text is meant for this class: it names a scheme. */
+    public static boolean isUrl(String text) {
+        return text.contains("://");
+    }
+
+    /** @throws IbidException {@code validation/invalid} saying what is wrong with the text */
+    public static ServerAddress parse(String text) {
+        URI uri;
+        try {
+            uri = new URI(text.strip());
+        } catch (URISyntaxException e) {
+            throw invalid(text, String.valueOf(e.getReason()), e);
+        }
+        String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
+        String webSocket = switch (scheme) {
+            case "http", "ws" -> "ws";
+            case "https", "wss" -> "wss";
+            default -> throw invalid(text, "the scheme must be https, wss, http or ws", null);
+        };
+        if (uri.getHost() == null) {
+            String authority = uri.getRawAuthority();
+            throw invalid(
+                    text,
+                    authority == null
+                            ? "the host is missing"
+                            : authority.contains("_")
+                                    ? "a host name may not contain an underscore; use a name without one, or the IP address"
+                                    : "\"" + authority + "\" is not a valid host and port",
+                    null);
+        }
+        if (uri.getRawQuery() != null || uri.getRawFragment() != null || uri.getRawUserInfo() != null) {
+            throw invalid(text, "only a host, a port and a path are allowed", null);
+        }
+        String path = uri.getRawPath() == null ? "" : uri.getRawPath().replaceAll("/+$", "");
+        String whole = path.endsWith(SYNC_PATH) ? path : path + SYNC_PATH;
+        return new ServerAddress(URI.create(webSocket + "://" + uri.getRawAuthority() + whole));
+    }
+
+    private static IbidException invalid(String text, String why, @Nullable Exception cause) {
+        return new IbidException(ErrorCode.VALIDATION, "invalid server URL \"" + text + "\": " + why, cause);
+    }
+
+    /** Whether the connection is encrypted and the server shows a certificate. */
+    public boolean isSecure() {
+        return uri.getScheme().equals("wss");
+    }
+
+    /**
+     * Blocks while the name is resolved.
+     *
+     * @throws IbidException {@code transport/tls-required} for a server on another machine that is not reached by TLS
+     */
+    public void requireSafe() throws UnknownHostException {
+        if (!isSecure() && !isLoopback()) {
+            throw new IbidException(
+                    ErrorCode.TRANSPORT_TLS_REQUIRED,
+                    "a server on another machine requires https or wss, but the URL is " + this);
+        }
+    }
+
+    /** Blocks while the name is resolved. */
+    public boolean isLoopback() throws UnknownHostException {
+        return InetAddress.getByName(uri.getHost()).isLoopbackAddress();
+    }
+
+    public URI peerUri() {
+        return URI.create(uri + PEER_PATH);
+    }
+
+    /** Where the server answers what is asked under its sync path. */
+    public URI http(String path) {
+        String text = uri.toString();
+        return URI.create((isSecure() ? "https" : "http") + text.substring(text.indexOf(':')) + path);
+    }
+
+    /** The URL as it is dialled. */
+    @Override
+    public String toString() {
+        return uri.toString();
+    }
+}

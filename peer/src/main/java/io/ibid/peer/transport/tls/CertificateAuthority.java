@@ -1,0 +1,281 @@
+package io.ibid.peer.transport.tls;
+
+import io.ibid.core.auth.Attestation;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.sync.wire.Limits;
+import io.ibid.core.value.Sha256;
+import io.ibid.peer.disk.DurableFile;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.SecureRandom;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.ECGenParameterSpec;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Date;
+import java.util.List;
+import org.bouncycastle.asn1.ASN1ObjectIdentifier;
+import org.bouncycastle.asn1.DEROctetString;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x500.X500NameBuilder;
+import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.KeyPurposeId;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.OperatorCreationException;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
+
+/**
+ * The certificate authority of one server database. It issues the certificates of peers and of the HTTPS listener, and signs revocations.
+ * Its P-256 key and its certificate are created at first use and kept together in one owner-only file. Thread-safe.
+ */
+public final class CertificateAuthority {
+    /** The file, relative to the database's folder. */
+    public static final String FILE = "ditto_auth/certificate_authority.pem";
+
+    /** RFC 5280's date for a certificate that does not expire. */
+    static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
+
+    private static final int SERIAL_BITS = 127;
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final String databaseId;
+    private final PrivateKey privateKey;
+    private final X509Certificate certificate;
+
+    /** A certificate for an HTTPS listener, with its private key. */
+    public record HostCertificate(PrivateKey privateKey, List<X509Certificate> chain) {
+        /** Without the key. */
+        @Override
+        public String toString() {
+            return "HostCertificate[" + chain.getFirst().getSerialNumber() + "]";
+        }
+    }
+
+    private CertificateAuthority(String databaseId, PrivateKey privateKey, X509Certificate certificate) {
+        this.databaseId = databaseId;
+        this.privateKey = privateKey;
+        this.certificate = certificate;
+    }
+
+    /**
+     * Reads the authority from the folder of an open database, or creates one there.
+     *
+     * @throws IbidException {@code store/corrupt} if its file is damaged, {@code store/backend} if the file cannot be read or written
+     */
+    public static synchronized CertificateAuthority open(Path folder, String databaseId) {
+        Path file = folder.resolve(FILE);
+        try {
+            if (Files.notExists(file)) {
+                DurableFile.write(file, generate(databaseId), true);
+            }
+            return parse(Files.readString(file, StandardCharsets.ISO_8859_1), databaseId);
+        } catch (IOException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    "cannot read or create the certificate authority " + file + ": " + e.getMessage(),
+                    e);
+        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "the certificate authority " + file
+                            + " is damaged; restore it from a backup, or delete it to create"
+                            + " a new one, which every client must then trust anew",
+                    e);
+        }
+    }
+
+    /** The contents of {@link #FILE} for a new authority. */
+    public static byte[] generate(String databaseId) {
+        try {
+            return create(databaseId).getBytes(StandardCharsets.US_ASCII);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND, "cannot create a certificate authority: " + e.getMessage(), e);
+        }
+    }
+
+    private static String create(String databaseId) throws IOException, GeneralSecurityException {
+        KeyPair pair = newKeyPair();
+        // The random part tells the authorities of two servers with one database id apart in a trust store.
+        X500Name name = new X500NameBuilder()
+                .addRDN(BCStyle.O, databaseId)
+                .addRDN(BCStyle.CN, "Ibid CA " + Long.toHexString(RANDOM.nextLong()))
+                .build();
+        X509v3CertificateBuilder builder = builder(name, name, pair.getPublic(), Instant.EPOCH, NEVER)
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
+                .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.digitalSignature))
+                .addExtension(
+                        Extension.subjectKeyIdentifier,
+                        false,
+                        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
+        return Pem.of(pair.getPrivate()) + Pem.of(signed(builder, pair.getPrivate()));
+    }
+
+    private static CertificateAuthority parse(String pem, String databaseId) throws GeneralSecurityException {
+        X509Certificate certificate = Pem.certificates(pem).getFirst();
+        List<byte[]> keys = Pem.blocks(Pem.PRIVATE_KEY, pem);
+        if (keys.isEmpty()) {
+            throw new InvalidKeyException("the private key is missing");
+        }
+        ECPrivateKey key =
+                (ECPrivateKey) KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(keys.getFirst()));
+        certificate.verify(PublicPoint.key(key));
+        return new CertificateAuthority(databaseId, key, certificate);
+    }
+
+    /** The authority's own certificate, which clients and peers trust. */
+    public X509Certificate certificate() {
+        return certificate;
+    }
+
+    /** The public key in the form in which {@link io.ibid.core.env.Signatures#isSigned} takes a signer. */
+    public PeerKey publicKey() {
+        return PeerKey.of(PublicPoint.of((ECPublicKey) certificate.getPublicKey()));
+    }
+
+    /** Signs a revocation or an attestation, so that {@link io.ibid.core.env.Signatures#isSigned} accepts it for {@link #publicKey}. */
+    public byte[] sign(byte[] message) {
+        try {
+            Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
+            signature.initSign(privateKey);
+            signature.update(message);
+            return signature.sign();
+        } catch (GeneralSecurityException e) {
+            throw failed("sign", e);
+        }
+    }
+
+    /**
+     * Issues the certificate with which a peer proves its grant to other peers. It is valid as long as the grant is. Its key usage is
+     * client authentication alone, so that no HTTPS client that trusts this authority takes a device for a web server.
+     *
+     * @throws IbidException {@code validation/invalid} if the grant does not fit into HELLO, or the peer key is not a point of P-256
+     */
+    public PeerCredential issue(PeerKey peer, Grant grant) {
+        byte[] encoded = grant.encode();
+        if (encoded.length > Limits.CREDENTIAL_BYTES_MAX) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "cannot issue a certificate: user id, permissions and identityServiceMetadata take "
+                            + encoded.length + " bytes, and at most " + Limits.CREDENTIAL_BYTES_MAX + " are allowed");
+        }
+        ECPublicKey key = PublicPoint.key(peer.bytes(), (ECPublicKey) certificate.getPublicKey());
+        Instant from = Instant.ofEpochMilli(grant.issuedAtMs());
+        Instant until = Instant.ofEpochMilli(Math.min(grant.expiresAtMs(), NEVER.toEpochMilli()));
+        X500Name subject = new X500NameBuilder()
+                .addRDN(BCStyle.O, databaseId)
+                .addRDN(BCStyle.CN, peer.toString())
+                .build();
+        try {
+            X509v3CertificateBuilder builder = leaf(subject, key, from, until, KeyPurposeId.id_kp_clientAuth)
+                    .addExtension(
+                            new ASN1ObjectIdentifier(PeerCredential.GRANT_HASH_OID),
+                            false,
+                            new DEROctetString(Sha256.digest().digest(encoded)))
+                    .addExtension(
+                            new ASN1ObjectIdentifier(PeerCredential.ATTESTATION_OID),
+                            false,
+                            new DEROctetString(Attestation.sign(peer, grant, this::sign)
+                                    .signature()
+                                    .bytes()));
+            return new PeerCredential(signed(builder, privateKey), grant, certificate);
+        } catch (IOException | GeneralSecurityException e) {
+            throw failed("issue a certificate for " + peer, e);
+        }
+    }
+
+    /**
+     * Issues a certificate with a new key for an HTTPS listener.
+     *
+     * @param hosts the DNS names and IP addresses that clients use, at least one
+     */
+    public HostCertificate issueForHosts(Collection<String> hosts, Instant from, Instant until) {
+        GeneralName[] names = hosts.stream()
+                .map(host ->
+                        new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                .toArray(GeneralName[]::new);
+        X500Name subject =
+                new X500NameBuilder().addRDN(BCStyle.CN, "Ibid server").build();
+        try {
+            KeyPair pair = newKeyPair();
+            X509Certificate issued = signed(
+                    leaf(subject, pair.getPublic(), from, until, KeyPurposeId.id_kp_serverAuth)
+                            .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names)),
+                    privateKey);
+            return new HostCertificate(pair.getPrivate(), List.of(issued, certificate));
+        } catch (IOException | GeneralSecurityException e) {
+            throw failed("issue a certificate for " + hosts, e);
+        }
+    }
+
+    private X509v3CertificateBuilder leaf(
+            X500Name subject, PublicKey key, Instant from, Instant until, KeyPurposeId purpose)
+            throws IOException, GeneralSecurityException {
+        X500Name issuer =
+                X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
+        return builder(issuer, subject, key, from, until)
+                .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose))
+                .addExtension(
+                        Extension.authorityKeyIdentifier,
+                        false,
+                        new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate.getPublicKey()));
+    }
+
+    @SuppressWarnings("JavaUtilDate") // Bouncy Castle takes dates
+    static X509v3CertificateBuilder builder(
+            X500Name issuer, X500Name subject, PublicKey key, Instant from, Instant until) {
+        return new JcaX509v3CertificateBuilder(
+                issuer, new BigInteger(SERIAL_BITS, RANDOM), Date.from(from), Date.from(until), subject, key);
+    }
+
+    static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey signer)
+            throws IOException, GeneralSecurityException {
+        try {
+            return Pem.certificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer))
+                    .getEncoded());
+        } catch (OperatorCreationException e) {
+            throw new GeneralSecurityException(e.getMessage(), e);
+        }
+    }
+
+    public static KeyPair newKeyPair() throws GeneralSecurityException {
+        KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec("secp256r1"));
+        return generator.generateKeyPair();
+    }
+
+    private IbidException failed(String operation, Exception cause) {
+        return new IbidException(
+                ErrorCode.AUTHENTICATION_FAILED,
+                "the certificate authority of " + databaseId + " cannot " + operation + ": " + cause.getMessage(),
+                cause);
+    }
+}

@@ -1,0 +1,69 @@
+package io.ibid.peer.transport.tls;
+
+import java.net.Socket;
+import java.security.Principal;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedKeyManager;
+import org.jspecify.annotations.Nullable;
+
+/** Presents the device key in one TLS handshake, with a certificate that is chosen once the application protocol is negotiated. */
+final class HandshakeKey extends X509ExtendedKeyManager {
+    private static final String ALIAS = "device";
+
+    private final PrivateKey key;
+    private final Supplier<@Nullable X509Certificate> certificate;
+
+    /** @param certificate gives null if this peer has none, which fails the handshake */
+    HandshakeKey(PrivateKey key, Supplier<@Nullable X509Certificate> certificate) {
+        this.key = key;
+        this.certificate = certificate;
+    }
+
+    @Override
+    public @Nullable String chooseClientAlias(
+            String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
+        return Arrays.asList(keyTypes).contains(key.getAlgorithm()) && certificate.get() != null ? ALIAS : null;
+    }
+
+    @Override
+    public @Nullable String chooseServerAlias(String keyType, Principal @Nullable [] issuers, @Nullable Socket socket) {
+        return chooseClientAlias(new String[] {keyType}, issuers, socket);
+    }
+
+    @Override
+    public @Nullable String chooseEngineClientAlias(
+            String[] keyTypes, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+        return chooseClientAlias(keyTypes, issuers, null);
+    }
+
+    @Override
+    public @Nullable String chooseEngineServerAlias(
+            String keyType, Principal @Nullable [] issuers, @Nullable SSLEngine engine) {
+        return chooseServerAlias(keyType, issuers, null);
+    }
+
+    @Override
+    public String[] getClientAliases(String keyType, Principal @Nullable [] issuers) {
+        return new String[] {ALIAS};
+    }
+
+    @Override
+    public String[] getServerAliases(String keyType, Principal @Nullable [] issuers) {
+        return new String[] {ALIAS};
+    }
+
+    @Override
+    public X509Certificate @Nullable [] getCertificateChain(String alias) {
+        X509Certificate chosen = certificate.get();
+        return chosen == null ? null : new X509Certificate[] {chosen};
+    }
+
+    @Override
+    public PrivateKey getPrivateKey(String alias) {
+        return key;
+    }
+}

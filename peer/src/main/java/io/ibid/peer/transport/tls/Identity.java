@@ -1,0 +1,37 @@
+package io.ibid.peer.transport.tls;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What this peer can prove to other peers at one moment, apart from a shared key, and what it demands of them.
+ *
+ * @param credential the newest one, even if it is no longer valid
+ * @param isValid whether there is a credential that has not expired and that the server has not rejected
+ */
+public record Identity(Mode mode, @Nullable PeerCredential credential, boolean isValid) {
+    public static final Identity ANONYMOUS = new Identity(Mode.ANONYMOUS, null, false);
+
+    public enum Mode {
+        /** There is no server. Peers connect on loopback only, without authentication. */
+        ANONYMOUS,
+        /** The server has no provider. Peers on loopback are not authenticated, and others need a certificate. */
+        DEVELOPMENT,
+        /** The server has a provider, or may have one. Every peer needs a certificate. */
+        CERTIFIED
+    }
+
+    public boolean allowsPlainTcp(boolean isLoopback) {
+        return mode != Mode.CERTIFIED && isLoopback;
+    }
+
+    /** Why this peer cannot authenticate by certificate; null if it can. */
+    @Nullable
+    public String defect() {
+        if (isValid) {
+            return null;
+        }
+        return credential == null
+                ? "this peer has no certificate; it gets one when it logs in at its server"
+                : "the certificate of this peer has expired or was revoked; it must log in again";
+    }
+}

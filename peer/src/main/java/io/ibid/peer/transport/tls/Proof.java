@@ -1,0 +1,158 @@
+package io.ibid.peer.transport.tls;
+
+import static io.ibid.core.threshold.TransportThreshold.CERTIFICATE_CLOCK_SKEW_MS;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.CredentialRejectedException;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.ByteWriter;
+import java.io.ByteArrayInputStream;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.time.Instant;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** What a TCP or TLS connection proves about the remote peer. It turns that peer's HELLO into a grant. */
+public sealed interface Proof {
+
+    /**
+     * @param isBelievedServer whether the remote peer says that it is a server, at a configured address that this side dialled
+     * @throws IbidException with the reason, if the remote peer is rejected
+     */
+    Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential);
+
+    /** The credential in our own HELLO. */
+    default byte[] credential() {
+        return new byte[0];
+    }
+
+    /** Why the connection must end now that this peer has the given identity; null if it may stay. */
+    @Nullable
+    String whyObsolete(Identity now);
+
+    /** Plain TCP on loopback. */
+    record None() implements Proof {
+        @Override
+        public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
+            return Grant.unrestricted(isBelievedServer);
+        }
+
+        @Override
+        public @Nullable String whyObsolete(Identity now) {
+            return now.mode() == Identity.Mode.CERTIFIED ? "this peer accepts only peers with a certificate" : null;
+        }
+    }
+
+    /** The remote peer holds the shared key, which gives every right but says nothing about its role. */
+    record BySharedKey(X509Certificate remote) implements Proof {
+        @Override
+        public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
+            requireKey(remote, peerKey);
+            return Grant.unrestricted(isBelievedServer);
+        }
+
+        @Override
+        public @Nullable String whyObsolete(Identity now) {
+            return null;
+        }
+    }
+
+    /**
+     * The server's CA has issued the remote peer's certificate, which alone decides its rights and its role. The dates are checked here and
+     * not in the TLS handshake, because an ERROR tells the remote peer the reason and a TLS alert does not.
+     *
+     * @param local this peer's identity at the time of the handshake
+     */
+    record ByCertificate(X509Certificate remote, PeerCredential own, Identity local) implements Proof {
+        /** The first byte of a certificate in DER. No encoded grant begins with it. */
+        private static final byte SEQUENCE = 0x30;
+
+        /** The credential of a RENEW. TLS cannot show another certificate, so the new one goes before its grant. */
+        public static byte[] renewal(PeerCredential renewed) {
+            try {
+                return new ByteWriter()
+                        .bytes(renewed.certificate().getEncoded())
+                        .bytes(renewed.grant().encode())
+                        .toByteArray();
+            } catch (CertificateEncodingException e) {
+                throw new AssertionError("a certificate that was parsed cannot be encoded", e);
+            }
+        }
+
+        /** The handshake has proved that the remote peer owns its key, so any certificate of our CA for that key is its own. */
+        @Override
+        public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
+            requireKey(remote, peerKey);
+            if (credential.length == 0 || credential[0] != SEQUENCE) {
+                return grantOf(remote, peerKey, credential);
+            }
+            ByteArrayInputStream in = new ByteArrayInputStream(credential);
+            X509Certificate renewed;
+            try {
+                renewed = (X509Certificate)
+                        CertificateFactory.getInstance("X.509").generateCertificate(in);
+                renewed.verify(own.authority().getPublicKey());
+            } catch (GeneralSecurityException e) {
+                throw rejected("the renewed certificate is damaged, or from another CA");
+            }
+            if (!renewed.getPublicKey().equals(remote.getPublicKey())) {
+                throw rejected("the renewed certificate belongs to another peer");
+            }
+            return grantOf(renewed, peerKey, in.readAllBytes());
+        }
+
+        private Grant grantOf(X509Certificate certificate, byte[] peerKey, byte[] credential) {
+            if (!PeerCredential.certifies(certificate, credential)) {
+                throw rejected("the permissions in HELLO are not those of the certificate of the connection");
+            }
+            if (!local.isValid()) {
+                throw new CredentialRejectedException(
+                        Kind.LOGIN_EXPIRED,
+                        "the certificate of the listening peer has expired or was revoked; that peer must log in again");
+            }
+            Grant grant = Grant.decode(credential);
+            long nowMs = System.currentTimeMillis();
+            String subject = "the certificate of " + PeerKey.of(peerKey);
+            if (grant.isExpiredAt(nowMs)) {
+                throw new CredentialRejectedException(
+                        Kind.LOGIN_EXPIRED,
+                        subject + " expired at " + Instant.ofEpochMilli(grant.expiresAtMs())
+                                + "; that peer must log in again");
+            }
+            if (CERTIFICATE_CLOCK_SKEW_MS.isExceededBy(grant.issuedAtMs() - nowMs)) {
+                throw new CredentialRejectedException(
+                        Kind.WRONG_CLOCK,
+                        subject + " is not yet valid: it was issued at " + Instant.ofEpochMilli(grant.issuedAtMs())
+                                + "; correct the clock of the peer that checks it, or the server's");
+            }
+            return grant;
+        }
+
+        @Override
+        public byte[] credential() {
+            return own.grant().encode();
+        }
+
+        @Override
+        public @Nullable String whyObsolete(Identity now) {
+            // A certificate that was invalid from the start is rejected at HELLO, which tells the remote peer why.
+            return local.isValid() ? now.defect() : null;
+        }
+    }
+
+    private static void requireKey(X509Certificate certificate, byte[] peerKey) {
+        if (!Arrays.equals(PublicPoint.of((ECPublicKey) certificate.getPublicKey()), peerKey)) {
+            throw rejected("the peer key in HELLO does not match the certificate of the connection");
+        }
+    }
+
+    private static IbidException rejected(String reason) {
+        return new CredentialRejectedException(Kind.LOGIN_REJECTED, reason);
+    }
+}

@@ -1,0 +1,110 @@
+package io.ibid.peer.transport.tls;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Sha256;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.time.Instant;
+import java.util.Base64;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The P-256 private key that all peers of a group have. Each certifies its own device key with it, so that whoever has the key is let
+ * in and nobody else. Whoever learns it can do so for ever: there is no revocation.
+ */
+public final class SharedKey {
+    private static final String CURVE_OID = "1.2.840.10045.3.1.7";
+    private static final BigInteger P256_ORDER =
+            new BigInteger("ffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551", 16);
+
+    private final ECPrivateKey privateKey;
+    private final ECPublicKey publicKey;
+
+    private SharedKey(ECPrivateKey privateKey, ECPublicKey publicKey) {
+        this.privateKey = privateKey;
+        this.publicKey = publicKey;
+    }
+
+    /** Generates a key, as the PEM text that {@link #parse} reads. */
+    public static String generatePem() {
+        try {
+            return Pem.of(CertificateAuthority.newKeyPair().getPrivate());
+        } catch (GeneralSecurityException e) {
+            throw new IbidException(
+                    ErrorCode.SDK_UNSUPPORTED,
+                    "cannot generate a shared key: this Java runtime lacks the curve P-256",
+                    e);
+        }
+    }
+
+    /**
+     * Reads base64 of a PKCS#8 key, with or without the lines of PEM around it.
+     *
+     * @throws IbidException {@code validation/invalid} when it is none, or not on the curve P-256; the message does not hold the text
+     */
+    public static SharedKey parse(String text) {
+        String digits = text.replaceAll("-----[A-Z ]+-----", "").replaceAll("\\s", "");
+        try {
+            byte[] encoded = Base64.getDecoder().decode(digits);
+            ECPrivateKey key =
+                    (ECPrivateKey) KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(encoded));
+            if (!key.getParams().getOrder().equals(P256_ORDER)) {
+                throw invalid("its curve is not P-256 (prime256v1, OID " + CURVE_OID + ")", null);
+            }
+            return new SharedKey(key, PublicPoint.key(key));
+        } catch (IllegalArgumentException e) {
+            throw invalid("it is not base64", e);
+        } catch (GeneralSecurityException e) {
+            throw invalid("it is not a P-256 private key in PKCS#8", e);
+        }
+    }
+
+    private static IbidException invalid(String why, @Nullable Exception cause) {
+        return new IbidException(ErrorCode.VALIDATION, "the shared key cannot be used: " + why, cause);
+    }
+
+    /** Certifies a device key. The certificate is valid for ever, since a device whose clock is wrong must find its group too. */
+    X509Certificate certify(PublicKey device, String peerKey) {
+        try {
+            return CertificateAuthority.signed(
+                    CertificateAuthority.builder(
+                            new X500Name("CN=ibid shared key"),
+                            new X500Name("CN=" + peerKey),
+                            device,
+                            Instant.EPOCH,
+                            CertificateAuthority.NEVER),
+                    privateKey);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IbidException(
+                    ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
+                    "cannot create the certificate of this device: " + e.getMessage(),
+                    e);
+        }
+    }
+
+    /** A secret that all holders of this key can derive, and that does not reveal the key. */
+    public byte[] discoverySecret() {
+        return Sha256.digest()
+                .digest(("ibid discovery " + privateKey.getS().toString(16)).getBytes(StandardCharsets.US_ASCII));
+    }
+
+    ECPublicKey publicKey() {
+        return publicKey;
+    }
+
+    /** Without the key. */
+    @Override
+    public String toString() {
+        return "SharedKey";
+    }
+}

@@ -1,0 +1,248 @@
+package io.ibid.peer.transport.tls;
+
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.peer.transport.stream.InflowMeter;
+import static io.ibid.core.threshold.TransportThreshold.TLS_HANDSHAKE_MS;
+
+import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.Logs;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Mutual TLS 1.3 between peers. Both present their device key, certified either with the shared key or by their server's CA. Two peers that
+ * both have a shared key use it. The choice is negotiated by ALPN; a peer that has only a shared key names no protocol.
+ */
+public final class Tls {
+    private static final Logger log = Logs.of(Tls.class);
+
+    private static final String[] VERSIONS = {"TLSv1.3"};
+    private static final String BY_SHARED_KEY = "ibid-shared-key";
+    private static final String BY_LOGIN = "ibid-login";
+
+    private final KeyPair device;
+    private final @Nullable Group group;
+
+    /** The public half of the shared key, and this device's certificate under it. */
+    private record Group(PublicKey key, X509Certificate certificate) {}
+
+    /**
+     * A connection whose handshake has succeeded.
+     *
+     * @param meter counts below TLS, which delivers only whole records
+     */
+    public record Secured(SSLSocket socket, Proof proof, InflowMeter meter) {}
+
+    /**
+     * @param device the key pair of this device, on P-256
+     * @param peerKey its name
+     */
+    public Tls(KeyPair device, String peerKey, @Nullable SharedKey shared) {
+        this.device = device;
+        this.group = shared == null ? null : new Group(shared.publicKey(), shared.certify(device.getPublic(), peerKey));
+    }
+
+    public boolean hasSharedKey() {
+        return group != null;
+    }
+
+    /** Runs the handshake. Blocks; the caller closes the socket when it fails. */
+    public Secured secure(Socket plain, boolean isDialler, Identity identity) throws IOException {
+        return new Handshake(plain, identity).run(isDialler);
+    }
+
+    /** One handshake. It has a TLS context of its own, so no session is resumed under a certificate that has been replaced since. */
+    private final class Handshake {
+        private final Socket plain;
+        private final Identity identity;
+        private final @Nullable PeerCredential credential;
+        private final InflowMeter meter = new InflowMeter();
+        private final SSLSocket socket;
+        private boolean isLoginNegotiated;
+
+        Handshake(Socket plain, Identity identity) throws IOException {
+            this.plain = plain;
+            this.identity = identity;
+            // A group with a shared key stays closed to peers that know only the development token.
+            this.credential =
+                    group != null && identity.mode() != Identity.Mode.CERTIFIED ? null : identity.credential();
+            try {
+                SSLContext context = SSLContext.getInstance("TLS");
+                context.init(
+                        new KeyManager[] {new HandshakeKey(device.getPrivate(), this::ownCertificate)},
+                        new TrustManager[] {new PeerTrust(this::verify)},
+                        null);
+                // TLS reads the given stream up to its end before it turns to the socket's own, so the meter sees every
+                // byte. It must leave the plain socket open when it fails, for awaitRemoteClose.
+                this.socket = (SSLSocket)
+                        context.getSocketFactory().createSocket(plain, meter.counting(plain.getInputStream()), false);
+            } catch (GeneralSecurityException e) {
+                throw new IOException("cannot set up TLS: " + e.getMessage(), e);
+            }
+        }
+
+        Secured run(boolean isDialler) throws IOException {
+            socket.setUseClientMode(isDialler);
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setProtocols(VERSIONS);
+            if (!isDialler) {
+                parameters.setNeedClientAuth(true);
+                socket.setHandshakeApplicationProtocolSelector((unused, offered) -> select(offered));
+            } else if (credential != null) {
+                parameters.setApplicationProtocols(
+                        group == null ? new String[] {BY_LOGIN} : new String[] {BY_SHARED_KEY, BY_LOGIN});
+            }
+            socket.setSSLParameters(parameters);
+            completeInTime();
+            X509Certificate remote = (X509Certificate) socket.getSession().getPeerCertificates()[0];
+            return new Secured(
+                    socket,
+                    chosenGroup() != null
+                            ? new Proof.BySharedKey(remote)
+                            : new Proof.ByCertificate(remote, Objects.requireNonNull(credential), identity),
+                    meter);
+        }
+
+        /** The empty text means that the listener names no protocol. */
+        private String select(List<String> offered) {
+            boolean bothHaveSharedKey = group != null && offered.contains(BY_SHARED_KEY);
+            return credential != null && offered.contains(BY_LOGIN) && !bothHaveSharedKey ? BY_LOGIN : "";
+        }
+
+        /** The shared key, unless this handshake uses the certificates of logins. */
+        private @Nullable Group chosenGroup() {
+            return isLoginNegotiated ? null : group;
+        }
+
+        /** The socket knows the protocol by the time it asks for a certificate or shows one, and only while the handshake runs. */
+        private void readProtocol() {
+            isLoginNegotiated = BY_LOGIN.equals(socket.getHandshakeApplicationProtocol());
+        }
+
+        private @Nullable X509Certificate ownCertificate() {
+            readProtocol();
+            Group chosen = chosenGroup();
+            if (chosen != null) {
+                return chosen.certificate();
+            }
+            return credential == null ? null : credential.certificate();
+        }
+
+        private void verify(X509Certificate remote) throws CertificateException {
+            readProtocol();
+            Group chosen = chosenGroup();
+            if (chosen != null) {
+                requireSigned(
+                        remote,
+                        chosen.key(),
+                        "wrong shared key: the remote peer's certificate is not signed with this peer's shared key (--shared-key)");
+            } else if (credential == null) {
+                throw new CertificateException(identity.defect());
+            } else {
+                requireSigned(
+                        remote,
+                        credential.authority().getPublicKey(),
+                        "the remote peer's certificate is from another CA; both peers must log in at the same server and database");
+            }
+        }
+
+        /** A read timeout would bound each read and not the handshake, so a timer closes the plain socket. */
+        private void completeInTime() throws IOException {
+            CompletableFuture<Boolean> isLate = new CompletableFuture<>();
+            Thread.ofVirtual().name("ibid-tls-timeout").start(() -> closeIfLate(isLate));
+            try {
+                socket.startHandshake();
+            } catch (IOException failed) {
+                log.debug("TLS handshake with {} failed: {}", plain, failed.toString());
+                Throwable rejection = NetworkErrors.find(failed, CertificateException.class);
+                if (rejection != null) {
+                    awaitRemoteClose();
+                    throw new ConnectionException(kindOfRejection(), String.valueOf(rejection.getMessage()));
+                }
+                if (isLate.getNow(false)) {
+                    throw new ConnectionException(
+                            Kind.ABANDONED,
+                            "the TLS handshake did not finish within " + TLS_HANDSHAKE_MS.value() + " ms");
+                }
+                throw isCutOff(failed)
+                        ? new ConnectionException(Kind.ABANDONED, NetworkErrors.CLOSED_DURING_TLS)
+                        : new ConnectionException(kindOfRejection(), describeRemoteRejection());
+            } finally {
+                isLate.complete(false);
+            }
+        }
+
+        private void closeIfLate(CompletableFuture<Boolean> isLate) {
+            try {
+                if (!meter.awaitInTime(isLate, TLS_HANDSHAKE_MS) && isLate.complete(true)) {
+                    NetworkErrors.closeOrWarn(plain);
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        /**
+         * Lets the remote peer read our alert. Closing at once would reset the connection while that peer still writes, and it could not tell
+         * a rejection from an abandoned handshake. The handshake's timer bounds the wait.
+         */
+        private void awaitRemoteClose() {
+            try {
+                plain.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (IOException closed) {
+                log.debug("the rejected connection {} has ended: {}", plain, closed.toString());
+            }
+        }
+
+        /** Whether the connection has ended without an alert, and without bytes that show a peer without TLS. */
+        private static boolean isCutOff(IOException failed) {
+            return !(failed instanceof SSLException)
+                    || (failed.getCause() instanceof IOException cause && !(cause instanceof SSLException))
+                    || String.valueOf(failed.getMessage()).contains("close_notify");
+        }
+
+        private Kind kindOfRejection() {
+            if (group == null && credential == null) {
+                return Kind.NO_CREDENTIAL;
+            }
+            return isLoginNegotiated ? Kind.OTHER_AUTHORITY : Kind.OTHER_KEY;
+        }
+
+        private String describeRemoteRejection() {
+            if (credential != null) {
+                return "the remote peer ended the TLS handshake; both peers need a valid login at the same server (--login)"
+                        + (group == null ? "" : ", or the same shared key (--shared-key)");
+            }
+            return group == null
+                    ? String.valueOf(identity.defect())
+                    : "the remote peer ended the TLS handshake; both peers need the same shared key (--shared-key)";
+        }
+    }
+
+    private static void requireSigned(X509Certificate certificate, PublicKey signer, String otherwise)
+            throws CertificateException {
+        try {
+            certificate.verify(signer);
+        } catch (GeneralSecurityException e) {
+            throw new CertificateException(otherwise, e);
+        }
+    }
+}

@@ -1,0 +1,173 @@
+package io.ibid.peer.transport.tls;
+
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.route.TunnelSecurity;
+import java.io.ByteArrayOutputStream;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLEngineResult;
+import javax.net.ssl.SSLEngineResult.HandshakeStatus;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** One end of a tunnel's mutual TLS 1.3, on the JDK's {@link SSLEngine}. It has a context of its own, so no session is ever resumed. */
+final class TunnelSession implements TunnelSecurity.Session {
+
+    /**
+     * One way in which two peers can authenticate each other.
+     *
+     * @param protocol its name in ALPN
+     * @param issuer must have signed the remote peer's certificate; null if anybody may have
+     * @param proof what the remote peer's certificate then proves
+     */
+    record Trust(
+            String protocol, X509Certificate own, @Nullable PublicKey issuer, Function<X509Certificate, Proof> proof) {}
+
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Remote(byte[] key, Proof proof) {}
+
+    private final List<Trust> trusts;
+    private final @Nullable PeerKey responder;
+    private final SSLEngine engine;
+    /** The beginning of a TLS record. */
+    private byte[] unread = new byte[0];
+
+    private @Nullable Remote remote;
+    private boolean hasHandshakeEnded;
+
+    /** @param responder the peer that this side connects to; null on the side that accepts */
+    TunnelSession(PrivateKey key, List<Trust> trusts, @Nullable PeerKey responder) {
+        this.trusts = trusts;
+        this.responder = responder;
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(
+                    new KeyManager[] {new HandshakeKey(key, this::ownCertificate)},
+                    new TrustManager[] {new PeerTrust(this::verify)},
+                    null);
+            this.engine = context.createSSLEngine();
+            engine.setUseClientMode(responder != null);
+            SSLParameters parameters = engine.getSSLParameters();
+            parameters.setProtocols(new String[] {"TLSv1.3"});
+            parameters.setNeedClientAuth(true);
+            parameters.setApplicationProtocols(
+                    trusts.stream().map(Trust::protocol).toArray(String[]::new));
+            engine.setSSLParameters(parameters);
+            engine.beginHandshake();
+        } catch (GeneralSecurityException | SSLException e) {
+            throw failed(e);
+        }
+    }
+
+    /** Null if the remote peer has named no protocol. */
+    private @Nullable Trust negotiated() {
+        String protocol = engine.getHandshakeApplicationProtocol();
+        return trusts.stream()
+                .filter(trust -> trust.protocol().equals(protocol))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable X509Certificate ownCertificate() {
+        Trust trust = negotiated();
+        return trust == null ? null : trust.own();
+    }
+
+    private void verify(X509Certificate certificate) throws CertificateException {
+        Trust trust = negotiated();
+        if (trust == null) {
+            throw new CertificateException("the remote peer does not speak the protocol of tunnels");
+        }
+        byte[] key = PublicPoint.of((ECPublicKey) certificate.getPublicKey());
+        if (responder != null && !Arrays.equals(key, responder.bytes())) {
+            throw new CertificateException("another peer answered in place of " + responder);
+        }
+        try {
+            if (trust.issuer() != null) {
+                certificate.verify(trust.issuer());
+            }
+        } catch (GeneralSecurityException e) {
+            throw new CertificateException("the remote peer has another shared key, or a login of another server", e);
+        }
+        remote = new Remote(key, trust.proof().apply(certificate));
+    }
+
+    @Override
+    public TunnelSecurity.Output process(byte[] received, byte[] plaintext) {
+        ByteBuffer incoming = ByteBuffer.allocate(unread.length + received.length)
+                .put(unread)
+                .put(received)
+                .flip();
+        ByteBuffer outgoing = ByteBuffer.wrap(plaintext);
+        ByteBuffer record = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+        ByteArrayOutputStream encrypted = new ByteArrayOutputStream();
+        ByteArrayOutputStream decrypted = new ByteArrayOutputStream();
+        try {
+            for (boolean hasProgressed = true; hasProgressed; ) {
+                HandshakeStatus status = engine.getHandshakeStatus();
+                if (status == HandshakeStatus.NEED_TASK) {
+                    engine.getDelegatedTask().run();
+                } else if (status == HandshakeStatus.NEED_WRAP || outgoing.hasRemaining()) {
+                    hasProgressed = collect(engine.wrap(outgoing, record), record, encrypted);
+                } else {
+                    hasProgressed = collect(engine.unwrap(incoming, record), record, decrypted);
+                }
+            }
+        } catch (SSLException e) {
+            throw failed(e);
+        }
+        unread = Arrays.copyOfRange(incoming.array(), incoming.position(), incoming.limit());
+        return new TunnelSecurity.Output(encrypted.toByteArray(), decrypted.toByteArray(), hasHandshakeEnded);
+    }
+
+    /** Moves what the engine has produced, and returns whether it has done anything. */
+    private boolean collect(SSLEngineResult result, ByteBuffer record, ByteArrayOutputStream out) throws SSLException {
+        if (result.getStatus() == SSLEngineResult.Status.CLOSED) {
+            throw new SSLException("the remote peer has closed the connection");
+        }
+        if (result.getStatus() == SSLEngineResult.Status.BUFFER_OVERFLOW) {
+            throw new SSLException("the remote peer has sent an oversized record");
+        }
+        hasHandshakeEnded |= result.getHandshakeStatus() == HandshakeStatus.FINISHED;
+        out.write(record.array(), record.arrayOffset(), record.position());
+        record.clear();
+        return result.bytesConsumed() > 0 || result.bytesProduced() > 0;
+    }
+
+    @Override
+    public byte[] credential() {
+        return Objects.requireNonNull(remote).proof().credential();
+    }
+
+    @Override
+    public Grant authenticate(byte[] credential) {
+        Remote verified = Objects.requireNonNull(remote);
+        return verified.proof().authenticate(verified.key(), false, credential);
+    }
+
+    private static IbidException failed(Exception cause) {
+        Throwable rejection = NetworkErrors.find(cause, CertificateException.class);
+        return new IbidException(
+                ErrorCode.AUTHENTICATION_FAILED,
+                String.valueOf((rejection == null ? cause : rejection).getMessage()),
+                cause);
+    }
+}

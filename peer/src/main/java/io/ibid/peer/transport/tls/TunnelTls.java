@@ -1,0 +1,101 @@
+package io.ibid.peer.transport.tls;
+
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.route.TunnelSecurity;
+import io.ibid.peer.transport.tls.TunnelSession.Trust;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whom this peer trusts at the far end of a tunnel: the same peers as on a link ({@link Tls}). The ALPN names differ from those of
+ * links, so that a relay cannot splice a tunnel into a link.
+ *
+ * <p>A peer without any credential has only its device key to show, and cannot tell a server from a stranger. It accepts a tunnel only over a
+ * link that it has dialled itself, which is on loopback.
+ */
+public final class TunnelTls implements TunnelSecurity {
+    private static final String BY_SHARED_KEY = "ibid-tunnel-shared-key";
+    private static final String BY_LOGIN = "ibid-tunnel-login";
+    private static final String BY_DEVICE_KEY = "ibid-tunnel-device-key";
+
+    private final KeyPair device;
+    private final String peerKey;
+    private final @Nullable SharedKey shared;
+    private final Supplier<Identity> identity;
+    /** Signed with the shared key or, without one, with the device key. Made at first use. */
+    private @Nullable X509Certificate certificate;
+
+    public TunnelTls(KeyPair device, String peerKey, @Nullable SharedKey shared, Supplier<Identity> identity) {
+        this.device = device;
+        this.peerKey = peerKey;
+        this.shared = shared;
+        this.identity = identity;
+    }
+
+    @Override
+    public Session connect(PeerKey responder) {
+        return new TunnelSession(device.getPrivate(), trusts(identity.get(), true), responder);
+    }
+
+    @Override
+    public Session accept(boolean isOnDialledLink) {
+        Identity now = identity.get();
+        return new TunnelSession(device.getPrivate(), trusts(now, isOnDialledLink && now.credential() == null), null);
+    }
+
+    /** In order of preference. */
+    private List<Trust> trusts(Identity now, boolean allowsDeviceKey) {
+        boolean isCertified = now.mode() == Identity.Mode.CERTIFIED;
+        PeerCredential credential = now.credential();
+        List<Trust> trusts = new ArrayList<>();
+        if (shared != null) {
+            trusts.add(new Trust(BY_SHARED_KEY, certificate(), shared.publicKey(), Proof.BySharedKey::new));
+        }
+        if (credential != null && (shared == null || isCertified)) {
+            trusts.add(new Trust(
+                    BY_LOGIN,
+                    credential.certificate(),
+                    credential.authority().getPublicKey(),
+                    remote -> new Proof.ByCertificate(remote, credential, now)));
+        }
+        if (shared == null && !isCertified && allowsDeviceKey) {
+            trusts.add(new Trust(BY_DEVICE_KEY, certificate(), null, remote -> new Proof.None()));
+        }
+        if (trusts.isEmpty()) {
+            throw new IbidException(ErrorCode.TRANSPORT_IDENTITY_REQUIRED, String.valueOf(now.defect()));
+        }
+        return trusts;
+    }
+
+    private synchronized X509Certificate certificate() {
+        if (certificate == null) {
+            certificate = shared == null ? selfSigned() : shared.certify(device.getPublic(), peerKey);
+        }
+        return certificate;
+    }
+
+    private X509Certificate selfSigned() {
+        X500Name name = new X500Name("CN=" + peerKey);
+        try {
+            return CertificateAuthority.signed(
+                    CertificateAuthority.builder(
+                            name, name, device.getPublic(), Instant.EPOCH, CertificateAuthority.NEVER),
+                    device.getPrivate());
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IbidException(
+                    ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
+                    "cannot create the certificate of this device: " + e.getMessage(),
+                    e);
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.ibid.peer.transport.login;
+
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.TestKeys;
+import io.ibid.peer.transport.MockIdentityService;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.env.PeerKey;
+import io.ibid.peer.runtime.folder.LoginFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A login of an hour under a clock that is wrong by days or decades, and is then corrected. */
+class KeptLoginsTest {
+    private static final long HOUR_MS = TimeUnit.HOURS.toMillis(1);
+    private static final String SERVER = "http://server";
+
+    @TempDir
+    Path directory;
+
+    @BeforeEach
+    void createFolderOfAuthority() throws IOException {
+        Files.createDirectory(directory.resolve("ditto_auth"));
+    }
+
+    private Login login(long issuedAtMs, Login.Lifetime lifetime) {
+        PeerCredential credential = CertificateAuthority.open(directory, "shop")
+                .issue(
+                        PeerKey.of(TestKeys.point(TestKeys.device())),
+                        MockIdentityService.grant(Permissions.ALL, issuedAtMs));
+        return new Login("jwt", "anna", null, credential, true, "", lifetime);
+    }
+
+    private KeptLogins open() {
+        KeptLogins logins = new KeptLogins();
+        logins.keepIn(new LoginFile(directory.resolve("logins")));
+        return logins;
+    }
+
+    /** The second process also rewrites the file, as a login at another server does. */
+    private Login afterRestarts(Login login) {
+        open().put(SERVER, login);
+        open().put("http://other", login);
+        return Objects.requireNonNull(open().get(SERVER));
+    }
+
+    /** The test cannot set the machine's clock, so the true time is what differs from it. */
+    @ParameterizedTest
+    @ValueSource(longs = {2, 20_000, -2, -20_000})
+    void a_device_that_starts_with_a_wrong_date_is_logged_in_after_the_correction(long daysBehind) {
+        long trueMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(daysBehind);
+        Login kept = afterRestarts(login(trueMs, Login.Lifetime.restored(HOUR_MS, trueMs + HOUR_MS)));
+
+        assertThat(kept.left().toMillis()).isLessThanOrEqualTo(HOUR_MS);
+        assertThat(kept.leftMs(trueMs + HOUR_MS / 2)).isEqualTo(HOUR_MS / 2);
+        assertThat(kept.leftMs(trueMs + HOUR_MS)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2, 20_000, -2, -20_000})
+    void a_login_that_was_made_under_a_wrong_date_is_valid_before_and_after_the_correction(long daysBehind) {
+        long trueMs = System.currentTimeMillis() + TimeUnit.DAYS.toMillis(daysBehind);
+        Login login = login(trueMs, Login.Lifetime.of(HOUR_MS, HOUR_MS));
+
+        for (Login same : new Login[] {login, afterRestarts(login)}) {
+            assertThat(same.isHalfOver()).isFalse();
+            assertThat(same.leftMs(trueMs + HOUR_MS / 2)).isBetween(HOUR_MS / 2, HOUR_MS);
+        }
+    }
+
+    /** A folder in the place of the temporary file fails every write, as a full disk does. */
+    @Test
+    @Tag("slow")
+    @Timeout(30)
+    void a_logout_lasts_and_a_login_is_saved_later_when_the_file_cannot_be_written() throws Exception {
+        Login login = login(System.currentTimeMillis(), Login.Lifetime.of(HOUR_MS, HOUR_MS));
+        KeptLogins logins = open();
+        logins.put(SERVER, login);
+        Path obstacle = Files.createDirectories(directory.resolve("logins.new/obstacle"));
+        logins.remove(SERVER);
+        assertThat(open().get(SERVER)).isNull();
+
+        logins.put(SERVER, login);
+        Files.delete(obstacle);
+        while (open().get(SERVER) == null) {
+            assertThat(logins.get(SERVER)).isNotNull();
+            Thread.sleep(20);
+        }
+    }
+
+    @Test
+    void a_restart_does_not_bring_back_the_former_user_when_the_next_login_cannot_be_saved() throws IOException {
+        Login ofAnna = login(System.currentTimeMillis(), Login.Lifetime.of(HOUR_MS, HOUR_MS));
+        KeptLogins logins = open();
+        logins.put(SERVER, ofAnna);
+        Files.createDirectories(directory.resolve("logins.new/obstacle"));
+
+        logins.put(SERVER, ofAnna);
+        assertThat(open().get(SERVER)).isNotNull();
+
+        logins.put(SERVER, new Login("jwt", "ben", null, null, true, "", ofAnna.lifetime()));
+        assertThat(open().get(SERVER)).isNull();
+    }
+
+    @Test
+    void no_clock_brings_back_a_login_that_the_server_has_rejected() {
+        long nowMs = System.currentTimeMillis();
+        Login ended = login(nowMs, Login.Lifetime.of(HOUR_MS, HOUR_MS)).ended();
+
+        for (Login same : new Login[] {ended, afterRestarts(ended)}) {
+            assertThat(same.leftMs(nowMs + 1)).isZero();
+            assertThat(same.leftMs(-1)).isZero();
+        }
+    }
+}
