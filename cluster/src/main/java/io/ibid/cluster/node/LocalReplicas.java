@@ -11,7 +11,7 @@ import io.ibid.cluster.replica.Replica;
 import io.ibid.cluster.replica.ReplicaStatus;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.server.cluster.Member;
+import io.ibid.server.forward.Member;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

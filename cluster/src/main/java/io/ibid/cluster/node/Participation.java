@@ -10,7 +10,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.Release;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.auth.ApiKeyFile;
-import io.ibid.server.cluster.Member;
+import io.ibid.server.forward.Member;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;

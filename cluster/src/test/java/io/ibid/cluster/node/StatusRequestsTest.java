@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cluster.placement.ServerInfo;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.server.cluster.Barrier;
-import io.ibid.server.cluster.Member;
+import io.ibid.server.forward.Barrier;
+import io.ibid.server.forward.Member;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;

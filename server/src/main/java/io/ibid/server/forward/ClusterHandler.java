@@ -1,9 +1,8 @@
-package io.ibid.server.admin;
+package io.ibid.server.forward;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
-import io.ibid.server.cluster.Cluster;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;

@@ -1,4 +1,4 @@
-package io.ibid.server.cluster;
+package io.ibid.server.forward;
 
 import java.nio.charset.StandardCharsets;
 

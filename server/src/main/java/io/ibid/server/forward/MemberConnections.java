@@ -1,4 +1,4 @@
-package io.ibid.server.cluster;
+package io.ibid.server.forward;
 
 import static io.ibid.core.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
 import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;

@@ -1,4 +1,4 @@
-package io.ibid.server.cluster;
+package io.ibid.server.forward;
 
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.server.database.HostedDatabase;

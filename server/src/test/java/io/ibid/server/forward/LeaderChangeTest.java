@@ -1,4 +1,4 @@
-package io.ibid.server.cluster;
+package io.ibid.server.forward;
 
 import static io.ibid.core.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
 import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
@@ -8,9 +8,9 @@ import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
 import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_TRANSFERS;
 import static io.ibid.server.RealServer.KEY;
-import static io.ibid.server.cluster.FakeCluster.await;
-import static io.ibid.server.cluster.FakeCluster.count;
-import static io.ibid.server.cluster.FakeCluster.field;
+import static io.ibid.server.forward.FakeCluster.await;
+import static io.ibid.server.forward.FakeCluster.count;
+import static io.ibid.server.forward.FakeCluster.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,7 +34,7 @@ import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.auth.TestDevice;
-import io.ibid.server.cluster.FakeCluster.Node;
+import io.ibid.server.forward.FakeCluster.Node;
 import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 import io.ibid.server.tls.ClusterTls;

@@ -1,4 +1,4 @@
-package io.ibid.server.cluster;
+package io.ibid.server.forward;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;

@@ -1,4 +1,4 @@
-package io.ibid.server.cluster;
+package io.ibid.server.forward;
 
 import io.helidon.http.Method;
 import io.ibid.server.admin.BackupHandler;

@@ -1,4 +1,4 @@
-package io.ibid.server.cluster;
+package io.ibid.server.forward;
 
 import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
 

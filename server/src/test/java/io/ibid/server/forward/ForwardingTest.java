@@ -1,8 +1,8 @@
-package io.ibid.server.cluster;
+package io.ibid.server.forward;
 
 import static io.ibid.server.RealServer.KEY;
-import static io.ibid.server.cluster.FakeCluster.await;
-import static io.ibid.server.cluster.FakeCluster.field;
+import static io.ibid.server.forward.FakeCluster.await;
+import static io.ibid.server.forward.FakeCluster.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -11,7 +11,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
-import io.ibid.server.cluster.FakeCluster.Node;
+import io.ibid.server.forward.FakeCluster.Node;
 import io.ibid.server.filter.Network;
 import io.ibid.server.filter.Rate;
 import io.ibid.server.filter.TrafficPolicy;
