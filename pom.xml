@@ -25,6 +25,7 @@
     <module>peer</module>
     <module>simulation</module>
     <module>server</module>
+    <module>testbed</module>
     <module>cluster</module>
     <module>bench</module>
     <module>cli</module>
@@ -107,6 +108,7 @@
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ibid</groupId><artifactId>ibid-testbed</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j}</version></dependency>

@@ -15,6 +15,7 @@
 
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-testbed</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
     <dependency><groupId>io.helidon.webserver</groupId><artifactId>helidon-webserver</artifactId></dependency>

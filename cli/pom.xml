@@ -17,6 +17,7 @@
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-testbed</artifactId></dependency>
     <!-- Optional, which keeps both out of the archives. -->
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><optional>true</optional></dependency>

@@ -12,6 +12,7 @@
 
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-testbed</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId></dependency>
     <dependency><groupId>com.github.davidmoten</groupId><artifactId>aws-lightweight-client-java</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><scope>test</scope></dependency>

@@ -2,10 +2,10 @@ package io.ibid.cli;
 
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Installation;
-import io.ibid.cluster.local.Broker;
-import io.ibid.cluster.local.ClusterFailure;
-import io.ibid.cluster.local.KafkaJars;
-import io.ibid.cluster.local.LocalKafka;
+import io.ibid.testbed.Broker;
+import io.ibid.testbed.ClusterFailure;
+import io.ibid.testbed.KafkaJars;
+import io.ibid.testbed.LocalKafka;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.cluster.local.IbidProcess;
-import io.ibid.cluster.local.LocalCluster;
+import io.ibid.testbed.IbidProcess;
+import io.ibid.testbed.LocalCluster;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ibid.cluster;
 
-import io.ibid.cluster.local.LocalKafka;
+import io.ibid.testbed.LocalKafka;
 
 /**
  * The broker that the tests of one JVM share; each test uses topics of its own. {@code -Dibid.kafka=HOST:PORT} names a running one instead.

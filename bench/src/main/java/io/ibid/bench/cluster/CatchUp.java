@@ -5,9 +5,9 @@ import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
-import io.ibid.cluster.local.ClusterView;
-import io.ibid.cluster.local.IbidProcess;
-import io.ibid.cluster.local.LocalCluster;
+import io.ibid.testbed.ClusterView;
+import io.ibid.testbed.IbidProcess;
+import io.ibid.testbed.LocalCluster;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -4,7 +4,7 @@ import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
-import io.ibid.cluster.local.ClusterFailure;
+import io.ibid.testbed.ClusterFailure;
 import java.io.IOException;
 import java.util.List;
 

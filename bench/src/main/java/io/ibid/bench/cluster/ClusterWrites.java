@@ -7,7 +7,7 @@ import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
 import io.ibid.bench.server.Load;
 import io.ibid.bench.server.WritesBenchmark;
-import io.ibid.cluster.local.IbidProcess;
+import io.ibid.testbed.IbidProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
-import io.ibid.cluster.local.IbidProcess;
+import io.ibid.testbed.IbidProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

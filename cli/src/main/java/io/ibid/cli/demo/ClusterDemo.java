@@ -1,21 +1,21 @@
 package io.ibid.cli.demo;
 
-import static io.ibid.cluster.local.LocalCluster.MAIN_DATABASE;
+import static io.ibid.testbed.LocalCluster.MAIN_DATABASE;
 
 import io.ibid.cli.results.Table;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Installation;
-import io.ibid.cluster.local.Clients;
-import io.ibid.cluster.local.ClusterFailure;
-import io.ibid.cluster.local.ClusterView;
-import io.ibid.cluster.local.IbidProcess;
-import io.ibid.cluster.local.Increments;
-import io.ibid.cluster.local.KafkaJars;
-import io.ibid.cluster.local.LocalCluster;
-import io.ibid.cluster.local.LocalKafka;
-import io.ibid.cluster.local.Reply.Outcome;
+import io.ibid.testbed.Clients;
+import io.ibid.testbed.ClusterFailure;
+import io.ibid.testbed.ClusterView;
+import io.ibid.testbed.IbidProcess;
+import io.ibid.testbed.Increments;
+import io.ibid.testbed.KafkaJars;
+import io.ibid.testbed.LocalCluster;
+import io.ibid.testbed.LocalKafka;
+import io.ibid.testbed.Reply.Outcome;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.FileTree;
 import java.io.PrintWriter;

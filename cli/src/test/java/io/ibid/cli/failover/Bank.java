@@ -2,10 +2,10 @@ package io.ibid.cli.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.cluster.local.Fields;
-import io.ibid.cluster.local.IbidProcess;
-import io.ibid.cluster.local.LocalCluster;
-import io.ibid.cluster.local.Reply;
+import io.ibid.testbed.Fields;
+import io.ibid.testbed.IbidProcess;
+import io.ibid.testbed.LocalCluster;
+import io.ibid.testbed.Reply;
 import io.ibid.core.value.Value;
 import java.util.Base64;
 import java.util.List;

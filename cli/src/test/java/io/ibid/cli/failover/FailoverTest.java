@@ -1,16 +1,16 @@
 package io.ibid.cli.failover;
 
-import static io.ibid.cluster.local.LocalCluster.MAIN_DATABASE;
+import static io.ibid.testbed.LocalCluster.MAIN_DATABASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.processes.Child;
-import io.ibid.cluster.local.Broker;
-import io.ibid.cluster.local.ChildProcess;
-import io.ibid.cluster.local.Fields;
-import io.ibid.cluster.local.IbidProcess;
-import io.ibid.cluster.local.LocalCluster;
-import io.ibid.cluster.local.LocalKafka;
-import io.ibid.cluster.local.Reply;
+import io.ibid.testbed.Broker;
+import io.ibid.testbed.ChildProcess;
+import io.ibid.testbed.Fields;
+import io.ibid.testbed.IbidProcess;
+import io.ibid.testbed.LocalCluster;
+import io.ibid.testbed.LocalKafka;
+import io.ibid.testbed.Reply;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.FileTree;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package io.ibid.cli.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.cluster.local.Fields;
-import io.ibid.cluster.local.LocalCluster;
+import io.ibid.testbed.Fields;
+import io.ibid.testbed.LocalCluster;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The events that one feed has delivered about the documents of {@link io.ibid.cluster.local.Increments}. Thread-safe. */
+/** The events that one feed has delivered about the documents of {@link io.ibid.testbed.Increments}. Thread-safe. */
 final class FeedLog {
     private final String name;
     private final List<String> violations = new ArrayList<>();

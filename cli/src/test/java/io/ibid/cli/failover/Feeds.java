@@ -2,7 +2,7 @@ package io.ibid.cli.failover;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ibid.cluster.KafkaSettings;
-import io.ibid.cluster.local.LocalCluster;
+import io.ibid.testbed.LocalCluster;
 import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -2,12 +2,12 @@ package io.ibid.cli.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.cluster.local.Clients;
-import io.ibid.cluster.local.IbidProcess;
-import io.ibid.cluster.local.Increments;
-import io.ibid.cluster.local.LocalCluster;
-import io.ibid.cluster.local.Reply;
-import io.ibid.cluster.local.Reply.Outcome;
+import io.ibid.testbed.Clients;
+import io.ibid.testbed.IbidProcess;
+import io.ibid.testbed.Increments;
+import io.ibid.testbed.LocalCluster;
+import io.ibid.testbed.Reply;
+import io.ibid.testbed.Reply.Outcome;
 import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.sun.net.httpserver.HttpServer;
 import io.ibid.cli.TestKafka;
 import io.ibid.cluster.KafkaSettings;
-import io.ibid.cluster.local.KafkaJars;
+import io.ibid.testbed.KafkaJars;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.BufferedReader;

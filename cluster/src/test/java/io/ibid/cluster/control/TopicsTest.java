@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
-import io.ibid.cluster.local.LocalKafka;
+import io.ibid.testbed.LocalKafka;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

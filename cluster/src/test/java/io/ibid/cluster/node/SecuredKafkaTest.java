@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.cluster.control.Topics;
-import io.ibid.cluster.local.KafkaJars;
+import io.ibid.testbed.KafkaJars;
 import io.ibid.cluster.node.TestCluster.Node;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;

@@ -1,4 +1,4 @@
-package io.ibid.cluster.local;
+package io.ibid.testbed;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;

@@ -1,4 +1,4 @@
-package io.ibid.cluster.local;
+package io.ibid.testbed;
 
 import java.time.Duration;
 import java.util.List;

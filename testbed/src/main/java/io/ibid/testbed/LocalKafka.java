@@ -1,6 +1,6 @@
-package io.ibid.cluster.local;
+package io.ibid.testbed;
 
-import io.ibid.cluster.KafkaSettings;
+import java.util.Map;
 import io.ibid.peer.runtime.folder.FileTree;
 import java.io.File;
 import java.io.IOException;
@@ -106,7 +106,9 @@ public final class LocalKafka implements AutoCloseable {
 
     /** Names what keeps the brokers from surviving the loss of one: partitions with a replica that is not in sync, or an error. */
     public List<String> underReplicatedPartitions() {
-        try (Admin admin = Admin.create(KafkaSettings.of(bootstrap()).admin("local"))) {
+        // Kafka's own timeouts would wait for a paused broker for half a minute.
+        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap(), "request.timeout.ms", "5000", "socket.connection.setup.timeout.ms", "3000");
+        try (Admin admin = Admin.create(settings)) {
             Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
                     .names()
                     .get();

@@ -1,4 +1,4 @@
-package io.ibid.cluster.local;
+package io.ibid.testbed;
 
 import io.ibid.peer.disk.DurableFile;
 import java.io.IOException;

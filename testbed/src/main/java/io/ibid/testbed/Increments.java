@@ -1,6 +1,6 @@
-package io.ibid.cluster.local;
+package io.ibid.testbed;
 
-import io.ibid.cluster.local.Reply.Outcome;
+import io.ibid.testbed.Reply.Outcome;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;

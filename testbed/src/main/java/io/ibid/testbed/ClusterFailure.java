@@ -1,4 +1,4 @@
-package io.ibid.cluster.local;
+package io.ibid.testbed;
 
 /** A local process could not be started, or did not behave as promised. The message is a sentence for the user. */
 public final class ClusterFailure extends RuntimeException {

@@ -1,4 +1,4 @@
-package io.ibid.cluster.local;
+package io.ibid.testbed;
 
 import static java.util.stream.Collectors.groupingBy;
 

@@ -1,4 +1,4 @@
-package io.ibid.cluster.local;
+package io.ibid.testbed;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,4 +1,4 @@
-package io.ibid.cluster.local;
+package io.ibid.testbed;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
