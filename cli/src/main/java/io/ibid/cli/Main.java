@@ -1,5 +1,32 @@
 package io.ibid.cli;
 
+import io.ibid.cli.checkout.SimulateCommand;
+import io.ibid.cli.checkout.TestCommand;
+import io.ibid.cli.admin.StatusCommand;
+import io.ibid.cli.service.KeygenCommand;
+import io.ibid.cli.data.DqlCommand;
+import io.ibid.cli.service.ServeCommand;
+import io.ibid.cli.checkout.PackageCommand;
+import io.ibid.cli.admin.RevocationsCommand;
+import io.ibid.cli.data.ShellCommand;
+import io.ibid.cli.service.PeerCommand;
+import io.ibid.cli.checkout.ClasspathCommand;
+import io.ibid.cli.data.ExportCommand;
+import io.ibid.cli.admin.AuditCommand;
+import io.ibid.cli.data.RestoreCommand;
+import io.ibid.cli.service.KafkaCommand;
+import io.ibid.cli.admin.DoctorCommand;
+import io.ibid.cli.admin.FeedsCommand;
+import io.ibid.cli.data.ImportCommand;
+import io.ibid.cli.admin.DatabasesCommand;
+import io.ibid.cli.checkout.ExampleCommand;
+import io.ibid.cli.data.CheckCommand;
+import io.ibid.cli.checkout.InstallCommand;
+import io.ibid.cli.admin.KeysCommand;
+import io.ibid.cli.data.BackupCommand;
+import io.ibid.cli.demo.DemoCommand;
+import io.ibid.cli.admin.SubscriptionsCommand;
+import io.ibid.cli.checkout.BenchCommand;
 import io.ibid.cli.config.Configuration;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
@@ -82,7 +109,7 @@ public final class Main implements Runnable {
     }
 
     /** Runs one command inside this process; returns its exit code. */
-    static int run(PrintWriter out, PrintWriter err, String... arguments) {
+    public static int run(PrintWriter out, PrintWriter err, String... arguments) {
         try {
             int code = commandLine().setOut(out).setErr(err).execute(arguments);
             out.flush();

@@ -1,5 +1,6 @@
 package io.ibid.cli;
 
+import io.ibid.cli.admin.ClusterStatus;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.testbed.IbidProcess;

@@ -1,0 +1,102 @@
+package io.ibid.cli.admin;
+
+import io.ibid.cli.options.FormatOption;
+import io.ibid.cli.options.ServerChoice;
+import io.ibid.cli.client.ApiClient;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.Printable;
+import io.ibid.core.value.Value;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code ./ibid databases}: creates, lists and drops the databases of a server. */
+@Command(
+        name = "databases",
+        description = {
+            "Create, list or drop the databases of a running server. It needs the operator key: serve's --api-key, or the generated one.",
+            "Dropping a database disconnects its devices and deletes its documents, attachments and keys for good."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  ./ibid databases create shop --url http://127.0.0.1:4080 --api-key KEY",
+            "  ./ibid dql --url http://127.0.0.1:4080/shop --api-key KEY 'SELECT * FROM orders'",
+            "  ./ibid databases list --url http://127.0.0.1:4080 --api-key KEY",
+            "  ./ibid databases drop shop --url http://127.0.0.1:4080 --api-key KEY"
+        })
+public final class DatabasesCommand implements Callable<Integer> {
+    /** What to do. */
+    enum Action {
+        CREATE,
+        LIST,
+        DROP
+    }
+
+    @Parameters(index = "0", paramLabel = "create|list|drop", description = "What to do.")
+    private Action action;
+
+    @Parameters(
+            index = "1",
+            arity = "0..1",
+            paramLabel = "ID",
+            description = "The database to create or drop: 1 to 64 letters, digits, _ and -.")
+    private @Nullable String id;
+
+    @Mixin
+    private ServerChoice server = new ServerChoice();
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        try (ApiClient api = server.connect(null)) {
+            switch (action) {
+                case CREATE ->
+                    print(
+                            "created",
+                            api.call(
+                                    "POST",
+                                    "databases",
+                                    Value.Struct.builder()
+                                            .put("id", Value.of(id()))
+                                            .build()));
+                case LIST -> list(api);
+                case DROP -> print("dropped", api.call("DELETE", "databases/" + ApiClient.segment(id()), null));
+            }
+        }
+        return 0;
+    }
+
+    private String id() {
+        if (id == null) {
+            throw CommandFailure.usage("name the database to create or drop, as in: databases create shop");
+        }
+        return id;
+    }
+
+    private void list(ApiClient api) {
+        if (id != null) {
+            throw CommandFailure.usage("databases list takes no id");
+        }
+        format.printer(spec.commandLine())
+                .printList(api.call("GET", "databases", null).get("databases"), List.of("id", "main"));
+    }
+
+    private void print(String verb, Value.Struct database) {
+        spec.commandLine()
+                .getOut()
+                .println(
+                        format.isJson()
+                                ? Printable.json(database)
+                                : verb + " the database " + Printable.json(database.get("id")));
+    }
+}

@@ -1,0 +1,114 @@
+package io.ibid.cli.admin;
+
+import io.ibid.cli.options.FormatOption;
+import io.ibid.cli.options.ServerChoice;
+import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_PATIENCE_MS;
+import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_TIMEOUT_MS;
+
+import io.ibid.cli.client.ApiClient;
+import io.ibid.cli.client.HttpStatementClient;
+import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.mesh.Findings;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.Console;
+import io.ibid.cli.terminal.Count;
+import io.ibid.cli.terminal.Printable;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.peer.runtime.thread.Watchdog;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code ./ibid doctor}: prints {@code system:sync_diagnosis} of a running peer or server. */
+@Command(
+        name = "doctor",
+        description = {
+            "Say why a running peer or server does not sync, and what to do about it.",
+            "Exit code: 0 if all is well, 1 if it found a cause, 3 if it could not ask."
+        },
+        footerHeading = "%nExample:%n",
+        footer = "  ./ibid doctor --url http://127.0.0.1:4080 --api-key KEY")
+public final class DoctorCommand implements Callable<Integer> {
+    private static final int HEALTHY = 0;
+    private static final int FOUND_CAUSE = 1;
+    private static final int COULD_NOT_ASK = 3;
+
+    private static final long RETRY_MS = 250;
+
+    @Mixin
+    private ServerChoice server = new ServerChoice();
+
+    @Option(names = "--database", paramLabel = "ID", description = "The database id. Default: the server's database.")
+    private @Nullable String database;
+
+    @Option(
+            names = "--ignore",
+            paramLabel = "CAUSE",
+            split = ",",
+            description = "Leave out a cause that is intended, such as sync_scope. Repeatable.")
+    private List<Cause> ignored = List.of();
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ApiClient api = server.connect(database);
+        Watchdog timeout = new Watchdog(DOCTOR_TIMEOUT_MS, api::close);
+        try (timeout;
+                StatementClient client = new HttpStatementClient(api)) {
+            if (!client.hasSystemCollection("sync_diagnosis")) {
+                throw CommandFailure.failure(
+                        client.place() + " runs a version of Ibid without a diagnosis; upgrade it, or use status");
+            }
+            Findings findings = settledFindings(client);
+            print(findings, client, spec.commandLine().getOut());
+            return findings.rows().isEmpty() ? HEALTHY : FOUND_CAUSE;
+        } catch (CommandFailure | IbidException failure) {
+            Console.error(
+                    spec.commandLine().getErr(),
+                    timeout.hasExpired()
+                            ? api.origin() + " did not respond within " + Count.duration(DOCTOR_TIMEOUT_MS.value())
+                            : String.valueOf(failure.getMessage()));
+            return COULD_NOT_ASK;
+        }
+    }
+
+    /** Waits for the outcome of the attempts that a peer which has just started is still making. */
+    private Findings settledFindings(StatementClient client) throws InterruptedException {
+
+        for (long waitedMs = 0; ; waitedMs += RETRY_MS) {
+            Findings findings = Findings.read(client).without(ignored);
+            if (!findings.has(Cause.CONNECTING) || DOCTOR_PATIENCE_MS.isReachedBy(waitedMs)) {
+                return findings;
+            }
+            Thread.sleep(RETRY_MS);
+        }
+    }
+
+    private void print(Findings findings, StatementClient client, PrintWriter out) {
+        if (format.isJson()) {
+            out.println(Printable.json(Value.Struct.builder()
+                    .put("healthy", Value.of(findings.rows().isEmpty()))
+                    .put("findings", findings.toValue())
+                    .build()));
+        } else if (findings.rows().isEmpty()) {
+            int connected = client.rows("SELECT _id FROM system:sync_peers WHERE status = 'Connected'")
+                    .size();
+            out.println("All is well: no problem found, " + Count.of(connected, "remote peer") + " connected.");
+        } else {
+            findings.lines(Console.columns()).forEach(out::println);
+        }
+    }
+}

@@ -1,0 +1,197 @@
+package io.ibid.cli.admin;
+
+import io.ibid.cli.options.TrafficOptions;
+import io.ibid.cli.options.ServerChoice;
+import io.ibid.cli.options.FormatOption;
+import io.ibid.cli.client.ApiClient;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.Printable;
+import io.ibid.core.value.Value;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code ./ibid feeds}: manages the change feeds of a database. */
+@Command(
+        name = "feeds",
+        description = {
+            "Send the changes of a database to a webhook or a Kafka topic, and see how far each feed is behind.",
+            "It needs a running server or peer, and a key of the role admin. update changes a feed's sink, and keeps its pending events."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  ./ibid feeds create billing --collection orders --where \"state = 'paid'\" --webhook https://example.com/hook --url URL",
+            "  ./ibid feeds create search --collection products --backfill --topic products --kafka 127.0.0.1:9092 --url URL",
+            "  ./ibid feeds list --url URL"
+        })
+public final class FeedsCommand implements Callable<Integer> {
+    private static final List<String> COLUMNS =
+            List.of("name", "collection", "condition", "sink", "state", "lagEvents", "lagSeconds", "error");
+    private static final long RETENTION_BYTES_MAX = 1L << 50;
+
+    /** What to do. */
+    enum Action {
+        CREATE,
+        LIST,
+        SHOW,
+        UPDATE,
+        DELETE
+    }
+
+    @Parameters(index = "0", paramLabel = "create|list|show|update|delete", description = "What to do.")
+    private Action action;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The same as --name.")
+    private @Nullable String positionalName;
+
+    @Mixin
+    private ServerChoice server = new ServerChoice();
+
+    @Option(
+            names = "--database",
+            paramLabel = "ID",
+            description = "The database of the feeds. Default: the one that --url addresses.")
+    private @Nullable String database;
+
+    @Option(names = "--name", paramLabel = "NAME", description = "The name of the feed.")
+    private @Nullable String name;
+
+    @Option(
+            names = "--collection",
+            paramLabel = "NAME",
+            description = "The collection that a new feed follows. Default: all.")
+    private @Nullable String collection;
+
+    @Option(
+            names = {"--where", "--condition"},
+            paramLabel = "CONDITION",
+            description = "A DQL condition on its documents. Default: all documents.")
+    private @Nullable String condition;
+
+    @Option(names = "--backfill", description = "Also send the documents that exist already.")
+    private boolean backfill;
+
+    @Option(
+            names = "--retention",
+            paramLabel = "SIZE",
+            description = "How much may wait for the sink before requeryRequired replaces it. Default: 1GiB.")
+    private @Nullable String retention;
+
+    @Mixin
+    private FeedSinkOptions sink = new FeedSinkOptions();
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        checkOptions();
+        try (ApiClient api = server.connect(database)) {
+            switch (action) {
+                case CREATE -> report("created", api.call("POST", "feeds", request()));
+                case LIST -> list(api.call("GET", "feeds", null).get("feeds"));
+                case SHOW -> show(api.call("GET", path(), null));
+                case UPDATE -> report("updated", api.call("POST", path() + "/sink", sink.request()));
+                case DELETE -> report("deleted", api.call("DELETE", path(), null));
+            }
+        }
+        return 0;
+    }
+
+    private void checkOptions() {
+        if (action != Action.CREATE && (collection != null || condition != null || backfill || retention != null)) {
+            throw CommandFailure.usage(
+                    "--collection, --where, --backfill and --retention can only be used with feeds create");
+        }
+        if (action == Action.CREATE ? !sink.namesDestination() : action == Action.UPDATE && sink.isEmpty()) {
+            throw CommandFailure.usage("name the feed's sink, with --webhook URL or --topic TOPIC");
+        }
+        if (action != Action.CREATE && action != Action.UPDATE && !sink.isEmpty()) {
+            throw CommandFailure.usage("the options of a sink can only be used with feeds create and feeds update");
+        }
+        if (action == Action.LIST && (name != null || positionalName != null)) {
+            throw CommandFailure.usage("feeds list takes no name; feeds show does");
+        }
+    }
+
+    private String name() {
+        if (name != null && positionalName == null) {
+            return name;
+        }
+        if (name == null && positionalName != null) {
+            return positionalName;
+        }
+        throw CommandFailure.usage("name one feed, with --name NAME");
+    }
+
+    private String path() {
+        return "feeds/" + ApiClient.segment(name());
+    }
+
+    private Value.Struct request() {
+        Long retentionBytes = TrafficOptions.bytes("--retention", retention, RETENTION_BYTES_MAX);
+        return Value.Struct.builder()
+                .put("name", Value.of(name()))
+                .put("collection", collection == null ? Value.NULL : Value.of(collection))
+                .put("condition", condition == null ? Value.NULL : Value.of(condition))
+                .put("backfill", Value.of(backfill))
+                .put("retentionBytes", retentionBytes == null ? Value.NULL : Value.of((long) retentionBytes))
+                .put("sink", sink.request())
+                .build();
+    }
+
+    /** A generated secret goes to stdout alone, so that a script can capture it. */
+    private void report(String verb, Value.Struct feed) {
+        String sentence = verb + " the feed " + Printable.json(feed.get("name"));
+        if (format.isJson()) {
+            out().println(Printable.json(feed));
+        } else if (feed.get("secret") instanceof Value.Text(String secret)) {
+            out().println(secret);
+            spec.commandLine().getErr().println(sentence + "; its signing secret is shown only this once");
+        } else {
+            out().println(sentence);
+        }
+    }
+
+    private void show(Value.Struct feed) {
+        if (format.isJson()) {
+            out().println(Printable.json(feed));
+            return;
+        }
+        for (int i = 0; i < feed.size(); i++) {
+            out().printf("%-16s %s%n", feed.name(i), Printable.json(feed.value(i)));
+        }
+    }
+
+    private void list(Value feeds) {
+        Value rows = !format.isJson() && feeds instanceof Value.Array all
+                ? new Value.Array(
+                        all.elements().stream().map(FeedsCommand::summary).toList())
+                : feeds;
+        format.printer(spec.commandLine()).printList(rows, COLUMNS);
+    }
+
+    private static Value summary(Value feed) {
+        if (!(feed instanceof Value.Struct fields && fields.get("sink") instanceof Value.Struct target)) {
+            return feed;
+        }
+        Value destination = target.get(target.get("topic") instanceof Value.Text ? "topic" : "origin");
+        Value.Struct.Builder row = Value.Struct.builder();
+        COLUMNS.forEach(column -> row.put(column, column.equals("sink") ? destination : fields.get(column)));
+        return row.build();
+    }
+
+    private PrintWriter out() {
+        return spec.commandLine().getOut();
+    }
+}

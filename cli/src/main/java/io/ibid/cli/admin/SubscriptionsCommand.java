@@ -1,0 +1,133 @@
+package io.ibid.cli.admin;
+
+import io.ibid.cli.options.FormatOption;
+import io.ibid.cli.options.DatabaseChoice;
+import io.ibid.cli.data.DqlCommand;
+import io.ibid.cli.client.Answer;
+import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.results.ResultPrinter;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.value.Value;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code ./ibid subscriptions}: lists, adds and removes the subscriptions of a running peer. */
+@Command(
+        name = "subscriptions",
+        description = {
+            "List, add or remove the subscriptions of a running peer or server.",
+            "Changes take effect at once and last until the process ends. Removing a subscription keeps the documents already received."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  ./ibid subscriptions list --url http://127.0.0.1:4080 --api-key KEY",
+            "  ./ibid subscriptions add --url http://127.0.0.1:4080 --api-key KEY \\",
+            "      --args '{\"day\":\"2026-11-21\"}' 'SELECT * FROM orders WHERE day = :day'",
+            "  ./ibid subscriptions remove --url http://127.0.0.1:4080 --api-key KEY 'SELECT * FROM orders'"
+        })
+public final class SubscriptionsCommand implements Callable<Integer> {
+    /** Adds the subscription with the fields {@code :query} and {@code :args}, unless it is there. */
+    public static final String ADD =
+            "INSERT INTO system:sync_subscriptions VALUES ({'query': :query, 'args': :args}) ON ID CONFLICT DO NOTHING";
+
+    private static final String LIST = "SELECT * FROM system:sync_subscriptions";
+    private static final String REMOVE = "DELETE FROM system:sync_subscriptions WHERE _id IN :ids";
+
+    /** What to do. */
+    enum Action {
+        LIST,
+        ADD,
+        REMOVE
+    }
+
+    @Mixin
+    private DatabaseChoice database = new DatabaseChoice();
+
+    @Option(
+            names = "--args",
+            paramLabel = "JSON",
+            defaultValue = "{}",
+            description = "Values of the query's :parameters, as one JSON object.")
+    private String arguments;
+
+    @Mixin
+    private FormatOption format = new FormatOption();
+
+    @Parameters(index = "0", paramLabel = "list|add|remove", description = "What to do.")
+    private Action action;
+
+    @Parameters(index = "1", arity = "0..1", paramLabel = "QUERY", description = "SELECT * FROM ..., to add or remove.")
+    private @Nullable String query;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        Value.Struct given = DqlCommand.parseArguments(arguments);
+        try (StatementClient client = database.openServed()) {
+            switch (action) {
+                case LIST -> list(client);
+                case ADD -> {
+                    Value.Struct row = Value.Struct.builder()
+                            .put("query", Value.of(query()))
+                            .put("args", given)
+                            .build();
+                    out.println(changed(client, ADD, row).isEmpty() ? "already subscribed" : "subscribed");
+                }
+                case REMOVE -> {
+                    if (changed(client, REMOVE, ids(query(), given)).isEmpty()) {
+                        throw CommandFailure.failure(
+                                "there is no such subscription to remove; subscriptions that the application registered cannot be removed here");
+                    }
+                    out.println("unsubscribed");
+                }
+            }
+        }
+        return 0;
+    }
+
+    private String query() {
+        if (query == null) {
+            throw CommandFailure.usage("name the query to add or remove, such as 'SELECT * FROM cars'");
+        }
+        return query;
+    }
+
+    private void list(StatementClient client) {
+        ResultPrinter printer = format.printer(spec.commandLine());
+        try (Answer answer = client.execute(LIST, Value.Struct.EMPTY)) {
+            printer.print(LIST, answer, () -> "");
+        }
+    }
+
+    /** The peer may have either mode in force: what its subscription is called depends on it. */
+    private static Value.Struct ids(String query, Value.Struct arguments) {
+        List<Value> ids = List.of(
+                Value.of(SubscriptionQuery.prepare(query, StatementOptions.FLEXIBLE, arguments)
+                        .name()),
+                Value.of(SubscriptionQuery.prepare(query, StatementOptions.STRICT, arguments)
+                        .name()));
+        return Value.Struct.builder().put("ids", new Value.Array(ids)).build();
+    }
+
+    private static List<Value> changed(StatementClient client, String statement, Value.Struct arguments) {
+        try (Answer answer = client.execute(statement, arguments)) {
+            while (answer.next() != null) {
+                // a mutation without RETURNING has no rows
+            }
+            return answer.mutatedIds();
+        }
+    }
+}

@@ -1,0 +1,31 @@
+package io.ibid.cli.checkout;
+
+import io.ibid.cli.terminal.CommandFailure;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** The help and the usage errors of {@code ./ibid package}. The launcher runs a well-formed call itself, with Maven. */
+@Command(
+        name = "package",
+        description = {
+            "Build ibid-VERSION.tar.gz and ibid-VERSION.zip, and print their paths.",
+            "Each holds one folder with bin/ibid, which needs only a Java runtime."
+        },
+        footerHeading = "%nExample:%n",
+        footer = "  ./ibid package --out ~/Downloads")
+public final class PackageCommand implements Callable<Integer> {
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description = "The folder for the archives, created when absent. Default: the current folder.")
+    @SuppressWarnings("UnusedVariable") // the launcher reads it
+    private @Nullable Path out;
+
+    @Override
+    public Integer call() {
+        throw CommandFailure.usage("run this command by the launcher, as: ./ibid package [--out DIR]");
+    }
+}

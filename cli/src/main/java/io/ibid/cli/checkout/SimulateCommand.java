@@ -1,0 +1,348 @@
+package io.ibid.cli.checkout;
+
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.simulation.Climate;
+import io.ibid.simulation.FailoverWorld;
+import io.ibid.simulation.Rule;
+import io.ibid.simulation.Shrinking;
+import io.ibid.simulation.World;
+import io.ibid.simulation.Worlds;
+import io.ibid.simulation.oracle.Shares;
+import io.ibid.simulation.oracle.Violation;
+import java.io.PrintWriter;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code ./ibid simulate}: the unmodified core in a seeded world of lossy links, partitions, crashes and power cuts. */
+@Command(
+        name = "simulate",
+        description = {
+            "Simulate peers under lost connections, crashes and power cuts, and check the invariants of sync.",
+            "The seed determines the whole run, so it can be replayed. If an invariant is violated, the command prints"
+                    + " the seed, the invariant and the end of the trace, and exits with 1."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  ./ibid simulate --seeds 1..100",
+            "  ./ibid simulate --seed 42 --peers 5 --trace",
+            "  ./ibid simulate --seeds 1..1000 --storm --thresholds tiny",
+            "  ./ibid simulate --seeds 1..100 --break nofloor     must fail: it disables a rule",
+            "  ./ibid simulate --seeds 1..100 --cluster           servers that fail over on a simulated log",
+            "  ./ibid simulate --long                             5000 seeds and one large run: 10 to 15 minutes on 2 cores"
+        })
+public final class SimulateCommand implements Callable<Integer> {
+    /** Histories of a single document before each world. Storms have none, since they would repeat those of the same seeds without a storm. */
+    private static final int HISTORIES = 50;
+
+    private static final Pattern RANGE = Pattern.compile("(-?\\d{1,18})\\.\\.(-?\\d{1,18})");
+    private static final long FIRST = 1;
+    private static final long LAST = 20;
+    private static final long LONG_LAST = 5_000;
+    private static final int SEEDS_PER_LINE = 100;
+    /** So many worlds must have heard everything that peers can say; in fewer, chance may leave something out. */
+    private static final int HEARING_WORLDS = 200;
+
+    private static final int PEERS_MAX = 1_000;
+    private static final int DOCUMENTS = 1_000;
+    private static final int PROMISE_CHARACTERS_MAX = 120;
+
+    @Option(names = "--seed", paramLabel = "N", description = "Run one seed.")
+    private @Nullable Long seed;
+
+    @Option(
+            names = "--seeds",
+            paramLabel = "FROM..TO",
+            description = "Run all seeds of a range. Default: 1..20; with --long 1..5000.")
+    private @Nullable String seeds;
+
+    @Option(
+            names = "--peers",
+            paramLabel = "N",
+            defaultValue = "0",
+            description = "Number of peers, 2 to 1000. Default: chosen by the seed; 1000 in the large run of --long.")
+    private int peers;
+
+    @Option(
+            names = "--break",
+            paramLabel = "SWITCH",
+            description = "Disable one rule of the protocol, which the run must detect; --break list names the rules.")
+    private @Nullable String broken;
+
+    @Option(names = "--storm", description = "Use few peers, and inject faults while messages are in flight.")
+    private boolean isStormy;
+
+    @Option(
+            names = "--shops",
+            description = "With --storm: give every storm logins, attachments and links that keep breaking.")
+    private boolean inShops;
+
+    @Option(
+            names = "--cluster",
+            description = "Simulate three servers that replicate through a log, and check the invariants of failover.")
+    private boolean isCluster;
+
+    @Option(
+            names = "--thresholds",
+            paramLabel = "tiny|production|mixed",
+            description =
+                    "With tiny, each seed shrinks the sizes, counts and times at which the engine takes another path, and some"
+                            + " runs restore folders from backups. Default: mixed, which is tiny for odd seeds; production with --break.")
+    private Climate.@Nullable Thresholds thresholds;
+
+    @Option(names = "--trace", description = "Print everything that happens. Only with --seed.")
+    private boolean traced;
+
+    @Option(
+            names = "--long",
+            description =
+                    "Run 5000 seeds, then 1000 peers that share 1000 documents, which needs several GB of memory. With --seed,"
+                            + " only the large run.")
+    private boolean isLong;
+
+    @Option(
+            names = "--shrink",
+            description = "Search for the fewest steps and peers that still fail. Only with --seed.")
+    private boolean shrunk;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        if ("list".equals(broken)) {
+            Rule.table().forEach(out::println);
+            return 0;
+        }
+        if (peers != 0 && (peers < 2 || peers > PEERS_MAX)) {
+            throw CommandFailure.usage("--peers " + peers + " is out of range: 2 to " + PEERS_MAX);
+        }
+        if (isStormy && broken != null) {
+            throw CommandFailure.usage("--storm and --break cannot be used together: each rule has its own scenarios");
+        }
+        if (inShops && !isStormy) {
+            throw CommandFailure.usage("--shops needs --storm");
+        }
+        Ablation ablation = broken == null ? Ablation.NONE : ablation(broken);
+        long[] range = range();
+        if (System.getProperty("ibid.log") == null) {
+            // Simulated disks fail all the time; that the databases say so is no news here. Read when logging starts.
+            System.setProperty("ibid.log", "OFF");
+        }
+        // Started here: when several worlds start it at once, SLF4J prints a warning.
+        LoggerFactory.getILoggerFactory();
+        if (isCluster || ablation.has(Ablation.Switch.NOFENCE)) {
+            return failovers(range, ablation);
+        }
+        if (isLong) {
+            return lasting(range);
+        }
+        if (traced || shrunk) {
+            return single(range[0], ablation);
+        }
+        many(range, peers, ablation, 1);
+        return 0;
+    }
+
+    /**
+     * All seeds of a range, up to the first that breaks a promise.
+     *
+     * @param seedsPerLine how often a line says how far it is
+     */
+    private void many(long[] range, int peersOfEach, Ablation ablation, int seedsPerLine) {
+        PrintWriter out = spec.commandLine().getOut();
+        TreeSet<String> messages = new TreeSet<>();
+        SortedMap<String, Shares.Share> shares = new TreeMap<>();
+        Worlds.run(range[0], range[1], climate(peersOfEach, ablation), isStormy ? 0 : HISTORIES, report -> {
+            if (report.violation() != null) {
+                report.trace().forEach(out::println);
+                report.syncState().forEach(out::println);
+                out.println(report);
+                throw broken(report.violation(), report.seed(), peersOfEach, "");
+            }
+            messages.addAll(report.messages());
+            report.shares().forEach((invariant, share) -> shares.merge(invariant, share, Shares.Share::plus));
+            if (seedsPerLine == 1) {
+                out.println(report);
+            } else if (report.seed() == range[1] || (report.seed() - range[0] + 1) % seedsPerLine == 0) {
+                out.println("seeds " + range[0] + " to " + report.seed() + ": no violations");
+            }
+            out.flush();
+        });
+        if (broken == null && range[1] > range[0]) {
+            requireNoViolation(Worlds.logins(range[0]));
+            out.println("logins, expiry and revocation: no violations");
+        }
+        boolean mustHearAll = broken == null && range[1] - range[0] >= HEARING_WORLDS - 1;
+        if (mustHearAll) {
+            Worlds.scenes(range[0], report -> {
+                requireNoViolation(report);
+                messages.addAll(report.messages());
+            });
+        }
+        if (range[1] > range[0]) {
+            out.println("documents checked: " + Shares.describe(shares));
+            out.println("messages seen: " + String.join(", ", messages));
+            out.println("messages never seen: " + String.join(", ", Worlds.unseen(messages)));
+        }
+        if (mustHearAll) {
+            requireAll(messages);
+        }
+    }
+
+    private void requireNoViolation(World.Report scenario) {
+        if (scenario.violation() != null) {
+            PrintWriter out = spec.commandLine().getOut();
+            scenario.trace().forEach(out::println);
+            scenario.syncState().forEach(out::println);
+            throw CommandFailure.failure("a scenario violated an invariant: " + scenario);
+        }
+    }
+
+    private Climate climate(int peersOfEach, Ablation ablation) {
+        Climate.Thresholds standard = broken == null ? Climate.Thresholds.MIXED : Climate.Thresholds.PRODUCTION;
+        Climate climate = new Climate(peersOfEach, ablation, isStormy, thresholds == null ? standard : thresholds);
+        return inShops ? climate.inShops() : climate;
+    }
+
+    /** What nobody ever said was not tried: the worlds prove less than they seem to. */
+    static void requireAll(SortedSet<String> messages) {
+        List<String> unseen = Worlds.unseen(messages);
+        if (!unseen.isEmpty()) {
+            throw CommandFailure.failure("no invariant was violated, but these messages were never sent: "
+                    + String.join(", ", unseen) + "; the runs did not cover them");
+        }
+    }
+
+    /** Many worlds, and one of many peers. */
+    private int lasting(long[] range) {
+        if (broken != null || isStormy || traced || shrunk) {
+            throw CommandFailure.usage("--long can only be combined with --seed, --seeds and --peers");
+        }
+        if (seed == null) {
+            many(range, 0, Ablation.NONE, SEEDS_PER_LINE);
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        int crowd = peers == 0 ? PEERS_MAX : peers;
+        out.println("one run of " + crowd + " peers that share " + DOCUMENTS + " documents");
+        out.flush();
+        World.Report report = Worlds.crowd(range[0], crowd, DOCUMENTS, progress -> {
+            out.println("  " + progress);
+            out.flush();
+        });
+        out.println(report);
+        if (report.violation() != null) {
+            throw broken(report.violation(), range[0], peers, " --long");
+        }
+        return 0;
+    }
+
+    /** All seeds of a range as runs of a cluster, up to the first that violates an invariant. */
+    private int failovers(long[] range, Ablation ablation) {
+        if (peers != 0 || isStormy || thresholds != null || isLong || shrunk) {
+            throw CommandFailure.usage("--cluster can only be combined with --seed, --seeds, --trace and --break");
+        }
+        if (broken != null && !ablation.has(Ablation.Switch.NOFENCE)) {
+            throw CommandFailure.usage("--break " + broken + " is not a rule of --cluster; its only rule is nofence");
+        }
+        if (traced && seed == null) {
+            throw CommandFailure.usage("--trace needs --seed");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        for (long next = range[0]; next <= range[1]; next++) {
+            FailoverWorld.Report report =
+                    FailoverWorld.run(next, ablation, new ThresholdCoverage(), traced ? out::println : line -> {});
+            if (report.violation() != null && !traced) {
+                report.trace().forEach(out::println);
+            }
+            out.println(report);
+            out.flush();
+            if (report.violation() != null) {
+                throw broken(report.violation(), next, 0, " --cluster");
+            }
+        }
+        return 0;
+    }
+
+    /** One seed, with everything that happens. */
+    private int single(long only, Ablation ablation) {
+        if (seed == null) {
+            throw CommandFailure.usage("--trace and --shrink need --seed");
+        }
+        PrintWriter out = spec.commandLine().getOut();
+        Climate climate = climate(peers, ablation);
+        World.Report report =
+                shrunk ? Shrinking.shrink(only, climate, out::println) : World.run(only, climate, out::println);
+        if (report == null) {
+            out.println("seed " + only + ": no violations");
+            return 0;
+        }
+        out.println(report);
+        if (report.violation() != null) {
+            report.syncState().forEach(out::println);
+            throw broken(report.violation(), only, peers, "");
+        }
+        return 0;
+    }
+
+    private CommandFailure broken(Violation violation, long found, int peersOfWorld, String option) {
+        return CommandFailure.failure("seed " + found + " violated an invariant: "
+                + shortened(String.valueOf(violation.getMessage())) + "; repeat it with ./ibid simulate --seed " + found
+                + (peersOfWorld == 0 ? "" : " --peers " + peersOfWorld)
+                + (broken == null ? "" : " --break " + broken)
+                + (thresholds == null
+                        ? ""
+                        : " --thresholds " + thresholds.name().toLowerCase(Locale.ROOT)) + (isStormy ? " --storm" : "")
+                + (inShops ? " --shops" : "")
+                + option);
+    }
+
+    private static String shortened(String promise) {
+        return promise.length() <= PROMISE_CHARACTERS_MAX
+                ? promise
+                : promise.substring(0, PROMISE_CHARACTERS_MAX) + " …";
+    }
+
+    private long[] range() {
+        if (seed != null && seeds != null) {
+            throw CommandFailure.usage("--seed and --seeds cannot be used together");
+        }
+        if (seed != null) {
+            return new long[] {seed, seed};
+        }
+        if (seeds == null) {
+            return new long[] {FIRST, isLong ? LONG_LAST : LAST};
+        }
+        Matcher range = RANGE.matcher(seeds);
+        if (!range.matches() || Long.parseLong(range.group(1)) > Long.parseLong(range.group(2))) {
+            throw CommandFailure.usage("--seeds " + seeds + " is not a range such as 1..100");
+        }
+        return new long[] {Long.parseLong(range.group(1)), Long.parseLong(range.group(2))};
+    }
+
+    private static Ablation ablation(String name) {
+        return Rule.of(name)
+                .orElseThrow(() -> {
+                    String known = Arrays.stream(Rule.values()).map(Rule::text).collect(Collectors.joining(", "));
+                    return CommandFailure.usage("--break " + name + " is not a known rule; the rules are " + known);
+                })
+                .ablation();
+    }
+}

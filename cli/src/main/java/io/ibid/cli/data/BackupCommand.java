@@ -1,0 +1,197 @@
+package io.ibid.cli.data;
+
+import io.ibid.cli.options.ServerChoice;
+import io.ibid.cli.options.DataFolder;
+import io.ibid.cli.client.ApiClient;
+import io.ibid.cli.client.BackupDownload;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.Count;
+import io.ibid.cli.terminal.FileErrors;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.runtime.backup.BackupFile;
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.backup.BackupWriter;
+import io.ibid.peer.runtime.backup.Manifest;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.server.database.DatabaseCatalog;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code ./ibid backup}: writes a backup beside its final name, verifies it, and only then renames it. */
+@Command(
+        name = "backup",
+        description = {
+            "Back up a running server or peer, or the data folder of a stopped one.",
+            "The backup holds one consistent moment of each database, with its attachments, keys and settings. The operator"
+                    + " key backs up all databases, and an admin key its own.",
+            "The file holds private keys and is not encrypted; only its owner can read it."
+        },
+        footerHeading = "%nExample:%n",
+        footer = "  ./ibid backup monday.backup --url http://127.0.0.1:4080 --api-key KEY")
+public final class BackupCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "FILE", description = "The file to write.")
+    private Path file;
+
+    @Mixin
+    private ServerChoice server = new ServerChoice();
+
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "A local data folder. No other process may have its databases open.")
+    private @Nullable String data;
+
+    @Option(
+            names = "--database",
+            paramLabel = "ID",
+            description = "Back up only this database, as a --url that names it does.")
+    private @Nullable String database;
+
+    @Option(names = "--force", description = "Replace FILE if it exists, once the new backup is complete.")
+    private boolean force;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        checkSource();
+        try {
+            Path target = target();
+            Manifest manifest = writeVerified(target);
+            spec.commandLine()
+                    .getOut()
+                    .println("backed up " + describe(manifest) + " to " + file + " (" + Count.bytes(Files.size(target))
+                            + ")");
+            return 0;
+        } catch (IOException e) {
+            throw CommandFailure.failure("cannot write the backup " + file + ": " + FileErrors.reason(e));
+        }
+    }
+
+    /** For example {@code demo at commit 12, shop at commit 3}. */
+    static String describe(Manifest manifest) {
+        return manifest.databases().stream()
+                .map(database -> database.id() + " at commit " + database.commit())
+                .collect(Collectors.joining(", "));
+    }
+
+    private void checkSource() {
+        if (data == null && !server.hasUrl()) {
+            throw CommandFailure.usage(
+                    "name a running server with --url URL, or the folder of a stopped one with --data DIR");
+        }
+        if (data != null && server.hasUrl()) {
+            throw CommandFailure.usage("--data and --url cannot be used together");
+        }
+        if (data != null) {
+            server.requireNoClientOptions();
+        }
+    }
+
+    /** The file to create or replace, behind links. */
+    private Path target() throws IOException {
+        if (!Files.exists(file)) {
+            return file.toAbsolutePath();
+        }
+        if (!Files.isRegularFile(file)) {
+            throw CommandFailure.failure(
+                    "cannot write the backup " + file + ": it is a folder, pipe or device, not a file");
+        }
+        if (!force) {
+            throw CommandFailure.failure(file + " exists; add --force to replace it");
+        }
+        return file.toRealPath();
+    }
+
+    private Manifest writeVerified(Path target) throws IOException {
+        String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+        Path partial = target.resolveSibling(target.getFileName() + "." + unique + ".partial");
+        DurableFile.createOwnerOnly(partial);
+        partial.toFile().deleteOnExit(); // after Ctrl-C
+        try {
+            try (FileOutputStream out = new FileOutputStream(partial.toFile())) {
+                write(out);
+                out.getFD().sync();
+            }
+            Manifest manifest = verify(partial);
+            DurableFile.move(partial, target()); // the name may have been taken meanwhile
+            return manifest;
+        } finally {
+            Files.deleteIfExists(partial);
+        }
+    }
+
+    private void write(OutputStream out) throws IOException {
+        if (data == null) {
+            try (ApiClient api = server.connect(database)) {
+                BackupDownload.run(api, database != null, out);
+            }
+            return;
+        }
+        List<BackupSource> sources = new ArrayList<>();
+        try {
+            for (String id : databasesIn(data)) {
+                sources.add(BackupSource.ofFolder(DatabaseOptions.peer(DataFolder.of(data, id), id)));
+            }
+            if (database == null) {
+                listReplicas(data, sources);
+            }
+            BackupWriter.write(sources, out);
+        } finally {
+            sources.forEach(BackupSource::close);
+        }
+    }
+
+    /** The folders of a cluster's server do not say which database is the main one, so each lists the others. */
+    private static void listReplicas(String dataFolder, List<BackupSource> sources) {
+        List<BackupSource> replicas = sources.stream()
+                .filter(source -> ReplicaFolder.marker(DataFolder.of(dataFolder, source.databaseId())) != null)
+                .toList();
+        replicas.forEach(replica -> DatabaseCatalog.listInBackup(replica, replicas));
+    }
+
+    private List<String> databasesIn(String dataFolder) {
+        try (Stream<Path> folders =
+                database == null ? Files.list(Path.of(dataFolder)) : Stream.of(DataFolder.of(dataFolder, database))) {
+            List<String> ids = folders.filter(DataFolder::isDatabase)
+                    .map(folder -> folder.getFileName().toString())
+                    .sorted()
+                    .toList();
+            if (ids.isEmpty()) {
+                throw CommandFailure.failure(
+                        "there is no database " + (database == null ? "" : database + " ") + "in " + dataFolder);
+            }
+            return ids;
+        } catch (IOException e) {
+            throw CommandFailure.failure("cannot read " + dataFolder + ": " + FileErrors.reason(e));
+        }
+    }
+
+    private Manifest verify(Path partial) throws IOException {
+        try (BackupFile backup = BackupFile.open(partial)) {
+            return backup.manifest();
+        } catch (IbidException e) {
+            throw CommandFailure.failure("discarded the new backup " + file + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,66 @@
+package io.ibid.cli.data;
+
+import io.ibid.cli.options.DatabaseChoice;
+import io.ibid.cli.client.Cancellation;
+import io.ibid.cli.terminal.Console;
+import io.ibid.cli.transfer.Feedback;
+import io.ibid.cli.transfer.ImportOptions;
+import io.ibid.cli.transfer.Importer;
+import io.ibid.cli.transfer.TerminalFeedback;
+import java.io.PrintWriter;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code ./ibid import}: the documents of a file into a collection, in batches. */
+@Command(
+        name = "import",
+        description = {
+            "Insert the documents of a JSON, JSON lines, CSV or TSV file into a collection, or restore an .ibid export.",
+            "The format, encoding, gzip, separator, header line and the place of wrapped JSON records are detected.",
+            "The whole file is validated first: if it is broken, nothing is written.",
+            "It is then written in batches. If one fails, such as at an existing id, the earlier batches stay."
+        },
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  ./ibid import cars.json --collection cars --data ./phone",
+            "  ./ibid import backup.ibid --data ./phone",
+            "  ./ibid import cars.csv --types --collection cars --dry-run",
+            "  ./ibid import cars.csv --types --collection cars --data ./phone",
+            "  ./ibid import cars.jsonl --collection cars --on-conflict update --url http://127.0.0.1:4080 --api-key"
+                    + " KEY"
+        })
+public final class ImportCommand implements Callable<Integer> {
+    @Mixin
+    private DatabaseChoice database = new DatabaseChoice();
+
+    @Mixin
+    private ImportChoice choice = new ImportChoice();
+
+    @Parameters(paramLabel = "FILE", description = "The file to read; - for stdin.")
+    private Path file;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        PrintWriter out = spec.commandLine().getOut();
+        ImportOptions options = choice.options();
+        Feedback feedback =
+                new TerminalFeedback(spec.commandLine().getErr(), Console.showsProgress(), new Cancellation());
+        Importer importer = new Importer(file, options, feedback);
+        if (choice.isDryRun()) {
+            importer.dryRun().forEach(out::println);
+        } else {
+            try (DatabaseChoice.Deferred client = database.openLater()) {
+                out.println(importer.run(client));
+            }
+        }
+        return 0;
+    }
+}

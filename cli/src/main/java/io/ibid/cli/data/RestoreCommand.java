@@ -1,0 +1,80 @@
+package io.ibid.cli.data;
+
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.FileErrors;
+import io.ibid.cli.terminal.Printable;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.backup.BackupFile;
+import io.ibid.peer.runtime.backup.Manifest;
+import io.ibid.peer.runtime.backup.Restore;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
+/** {@code ./ibid restore}: the databases of a backup, as folders that {@code serve} opens. */
+@Command(
+        name = "restore",
+        description = {
+            "Verify a backup and restore its databases into a data folder.",
+            "No database appears before all have passed the integrity check, and none that exists is replaced. When devices"
+                    + " reconnect, they send again what came after the backup."
+        },
+        footerHeading = "%nExample:%n",
+        footer = "  ./ibid restore monday.backup --data /var/lib/ibid")
+public final class RestoreCommand implements Callable<Integer> {
+    @Parameters(paramLabel = "FILE", description = "A file that backup has written.")
+    private Path file;
+
+    @Option(
+            names = "--data",
+            required = true,
+            paramLabel = "DIR",
+            description = "The data folder; it is created if necessary.")
+    private Path data;
+
+    @Option(
+            names = "--salvage",
+            description =
+                    "If a database was already damaged when it was backed up, restore its intact data and list what was dropped.")
+    private boolean salvage;
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() {
+        if (!Files.isRegularFile(file)) {
+            throw failure(Files.exists(file) ? "it is a folder, pipe or device, not a file" : "no such file");
+        }
+        try (BackupFile backup = BackupFile.open(file)) {
+            List<String> losses =
+                    Restore.run(backup, data, salvage ? Restore.OnDamage.SALVAGE : Restore.OnDamage.REFUSE);
+            report(backup.manifest(), losses);
+            return 0;
+        } catch (IbidException e) {
+            throw failure(String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            throw failure(FileErrors.reason(e));
+        }
+    }
+
+    private void report(Manifest manifest, List<String> losses) {
+        PrintWriter out = spec.commandLine().getOut();
+        losses.forEach(loss -> out.println(Printable.lines(loss)));
+        out.println(
+                "restored " + BackupCommand.describe(manifest) + " into " + data + ", as of " + manifest.createdAt());
+        out.println("API keys, revocations and settings are those of that time: revoke again what was revoked since");
+    }
+
+    private CommandFailure failure(String cause) {
+        return CommandFailure.failure("cannot restore " + file + " into " + data + ": " + cause);
+    }
+}

@@ -1,0 +1,127 @@
+package io.ibid.cli.options;
+
+import io.ibid.cli.client.ApiClient;
+import io.ibid.cli.client.HttpStatementClient;
+import io.ibid.cli.client.LocalStatementClient;
+import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Which database a command works on: a folder of this machine, or a server or peer that answers HTTP. */
+public final class DatabaseChoice {
+    @Option(
+            names = "--data",
+            paramLabel = "DIR",
+            description = "A local data folder. No other process may have the database open.")
+    private @Nullable String data;
+
+    @Mixin
+    private ServerChoice server = new ServerChoice();
+
+    @Option(
+            names = "--database",
+            paramLabel = "ID",
+            description = "The database id. Default: demo with --data, the server's database with --url.")
+    private @Nullable String database;
+
+    /** Opens what the options name, and creates a database in a folder that has none; the caller closes it. */
+    public StatementClient open() {
+        Path folder = folder();
+        return folder == null ? http() : new LocalStatementClient(local(folder));
+    }
+
+    /** Checks the options now, and opens the database when it is first asked for. */
+    public Deferred openLater() {
+        folder();
+        return new Deferred();
+    }
+
+    /** A database that is not opened, and so not created, unless it is needed. */
+    public final class Deferred implements Supplier<StatementClient>, AutoCloseable {
+        private @Nullable StatementClient client;
+
+        @Override
+        public StatementClient get() {
+            if (client == null) {
+                client = open();
+            }
+            return client;
+        }
+
+        @Override
+        public void close() {
+            if (client != null) {
+                client.close();
+            }
+        }
+    }
+
+    /** Opens what the options name; a folder without this database is an error. */
+    public StatementClient openExisting() {
+        Path folder = folder();
+        if (folder != null && !Files.isDirectory(folder)) {
+            throw CommandFailure.failure("there is no database " + folder.getFileName() + " in " + folder.getParent());
+        }
+        return open();
+    }
+
+    /** Opens the server or peer at the URL; a folder that nobody serves is an error. */
+    public StatementClient openServed() {
+        if (!server.hasUrl()) {
+            throw CommandFailure.usage("this command needs a running server or peer; pass --url URL");
+        }
+        return open();
+    }
+
+    /** How much the files of the folder hold, in bytes; negative when the options name a URL. */
+    public long diskBytes() {
+        Path folder = folder();
+        if (folder == null) {
+            return -1;
+        }
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
+        } catch (IOException unreadable) {
+            throw CommandFailure.failure("cannot read " + folder + ": " + unreadable);
+        }
+    }
+
+    /** The folder of the database, null when the options name a URL. */
+    private @Nullable Path folder() {
+        if (data == null && !server.hasUrl()) {
+            throw CommandFailure.usage("name a database with --data DIR or with --url URL");
+        }
+        if (data == null) {
+            return null;
+        }
+        if (server.hasUrl()) {
+            throw CommandFailure.usage("--data and --url cannot be used together");
+        }
+        server.requireNoClientOptions();
+        return DataFolder.of(data, database == null ? DataFolder.DATABASE : database);
+    }
+
+    private static OpenDatabase local(Path folder) {
+        return OpenDatabase.open(
+                DatabaseOptions.peer(folder, folder.getFileName().toString()));
+    }
+
+    /** A client for the routes of the server or peer at the URL, which the caller closes; null if the options name a folder. */
+    @Nullable
+    public ApiClient api() {
+        return folder() == null ? server.connect(database) : null;
+    }
+
+    private StatementClient http() {
+        return new HttpStatementClient(server.connect(database));
+    }
+}

@@ -1,0 +1,40 @@
+package io.ibid.cli.options;
+
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.FileErrors;
+import io.ibid.core.threshold.LoginThreshold;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Value;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads the JSON of permissions, or of a template for them, from the file that an option names. */
+public final class PermissionsFile {
+    /** Leaves room for indentation. */
+    private static final int BYTES_MAX =
+            16 * (int) LoginThreshold.PERMISSIONS_BYTES.range().production();
+
+    private PermissionsFile() {}
+
+    public static Value.Struct read(String option, Path file) {
+        String subject = option + " " + file;
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] json = in.readNBytes(BYTES_MAX + 1);
+            if (json.length > BYTES_MAX) {
+                throw CommandFailure.failure(subject + " is too large; permissions may take "
+                        + LoginThreshold.PERMISSIONS_BYTES.value() + " bytes");
+            }
+            if (Json.parse(json) instanceof Value.Struct rules) {
+                return rules;
+            }
+            throw CommandFailure.failure(subject + " must hold a JSON object with \"read\" and \"write\"");
+        } catch (IOException e) {
+            throw CommandFailure.usage(subject + " cannot be read: " + FileErrors.reason(e));
+        } catch (MalformedException e) {
+            throw CommandFailure.failure(subject + ": " + e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.ibid.cli.service;
+
+import io.ibid.cli.options.Address;
+import io.ibid.cli.admin.SubscriptionsCommand;
+import io.ibid.cli.config.Secret;
+import io.ibid.cli.config.SubscriptionQuery;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.tls.TrustedCertificates;
+import java.io.PrintWriter;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that say whom a peer or a regional server dials, how it logs in there, and what it subscribes to. */
+final class ConnectOptions {
+    static final String DEFAULT_DEV_TOKEN = "development";
+
+    @Option(
+            names = "--connect",
+            paramLabel = "HOST:PORT|URL",
+            description =
+                    "A peer's address, or the URL of a server or peer (http, https, ws, wss), to connect to, retrying until it responds."
+                            + " It makes a server a regional server of that upstream. Repeatable.")
+    private List<String> connect = List.of();
+
+    @Option(
+            names = "--subscribe",
+            paramLabel = "QUERY",
+            converter = SubscriptionQuery.Converter.class,
+            description =
+                    "A query that selects the documents to receive from remote peers, or {\"query\": QUERY, \"args\": {...}} for one with"
+                            + " arguments. Repeatable. Default: none.")
+    private List<SubscriptionQuery> subscribe = List.of();
+
+    @Option(
+            names = "--login",
+            paramLabel = "PROVIDER:TOKEN",
+            description =
+                    "Log in to the --connect servers with a token for one of their providers. The neighbours of a small peer"
+                            + " then need a login too, and may be on other machines.")
+    @Secret
+    private @Nullable String login;
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description =
+                    "PEM file of the CA to trust for https and wss servers, such as the server's DIR/ca.pem. Default: the"
+                            + " system's CAs.")
+    private @Nullable Path ca;
+
+    List<String> addresses() {
+        return connect;
+    }
+
+    boolean hasLogin() {
+        return login != null;
+    }
+
+    boolean hasUrl() {
+        return connect.stream().anyMatch(ServerAddress::isUrl);
+    }
+
+    /** Checks the options of a small peer before anything is opened, and returns what applies them to the open database. */
+    Consumer<OpenDatabase> forPeer(boolean hasSharedKey, String devToken) {
+        List<ServerAddress> servers = servers();
+        connect.forEach(address -> requireAllowed(address, hasSharedKey, servers.size()));
+        return logins(servers, devToken).andThen(database -> subscribe.forEach(query -> subscribe(database, query)));
+    }
+
+    /**
+     * As {@link #forPeer}, for a server. Its result must be applied before the database runs a statement.
+     *
+     * @param devToken the token that this server demands, which it also shows upstream; null if it demands none
+     */
+    Consumer<OpenDatabase> forServer(boolean hasSharedKey, @Nullable String devToken) {
+        if (connect.isEmpty() && !subscribe.isEmpty()) {
+            throw CommandFailure.usage(
+                    "--subscribe can only be used with --connect: a server receives all documents of its devices anyway");
+        }
+        Consumer<OpenDatabase> asDevice = forPeer(hasSharedKey, devToken == null ? DEFAULT_DEV_TOKEN : devToken);
+        return database -> {
+            if (!connect.isEmpty()) {
+                database.sync().actAsRegionalServer();
+                asDevice.accept(database);
+            }
+        };
+    }
+
+    /** @param consequence what the process does not receive */
+    void noteIfUnsubscribed(PrintWriter err, String subject, String consequence) {
+        if (subscribe.isEmpty()) {
+            err.println("note: this " + subject + " has no --subscribe, so it will receive " + consequence);
+            err.flush();
+        }
+    }
+
+    private List<ServerAddress> servers() {
+        List<ServerAddress> servers = new ArrayList<>();
+        for (String address : connect) {
+            if (!ServerAddress.isUrl(address)) {
+                Address.of("--connect", address);
+                continue;
+            }
+            try {
+                servers.add(ServerAddress.parse(address));
+            } catch (IbidException e) {
+                throw CommandFailure.usage("--connect: " + e.getMessage());
+            }
+        }
+        return servers;
+    }
+
+    /** Refuses at the start an address that this peer would never be allowed to dial. */
+    private static void requireAllowed(String address, boolean hasSharedKey, int urls) {
+        try {
+            if (ServerAddress.isUrl(address)) {
+                // A small peer needs no wss, because peers with a credential use TLS inside the WebSocket.
+                if (!address.startsWith("ws://") || (!hasSharedKey && urls == 1)) {
+                    ServerAddress.parse(address).requireSafe();
+                }
+            } else if (!hasSharedKey && urls == 0) {
+                PeerAddress.parse(address).resolveLoopback();
+            }
+        } catch (UnknownHostException notYet) {
+            // The name may resolve later. The dialer reports it and retries.
+        }
+    }
+
+    private Consumer<OpenDatabase> logins(List<ServerAddress> servers, String devToken) {
+        if (servers.isEmpty() && (login != null || ca != null)) {
+            throw CommandFailure.usage((login != null ? "--login" : "--ca") + " can only be used with --connect URL");
+        }
+        String text = login != null ? login : Logins.DEVELOPMENT + ":" + devToken;
+        int colon = text.indexOf(':');
+        if (colon <= 0) {
+            throw CommandFailure.usage("--login needs a provider's name, a colon and a token: PROVIDER:TOKEN");
+        }
+        TrustedCertificates trust = trust();
+        return database -> {
+            if (trust != null) {
+                database.sync().trustServers(trust);
+            }
+            Logins logins = database.sync().logins();
+            servers.forEach(server -> logins.use(server, text.substring(0, colon), text.substring(colon + 1)));
+        };
+    }
+
+    private @Nullable TrustedCertificates trust() {
+        try {
+            return ca == null ? null : TrustedCertificates.read(ca);
+        } catch (IbidException e) {
+            throw CommandFailure.usage("--ca: " + e.getMessage());
+        }
+    }
+
+    private static void subscribe(OpenDatabase database, SubscriptionQuery subscription) {
+        Value.Struct arguments = Value.Struct.builder()
+                .put("query", Value.of(subscription.query()))
+                .put("args", subscription.arguments())
+                .build();
+        try {
+            database.execute(SubscriptionsCommand.ADD, arguments, ExecuteOptions.STANDARD)
+                    .close();
+        } catch (IbidException refused) {
+            throw CommandFailure.failure("--subscribe " + subscription.query() + ": " + refused.getMessage());
+        }
+    }
+}

@@ -1,0 +1,180 @@
+package io.ibid.cli.service;
+
+import io.ibid.cli.options.PermissionsFile;
+import static io.ibid.core.threshold.LoginThreshold.PROVIDER_TIMEOUT_MS;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
+
+import io.ibid.cli.config.Secret;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.core.error.IbidException;
+import io.ibid.server.ServerOptions;
+import io.ibid.server.auth.IdentityProvider;
+import io.ibid.server.auth.OidcProvider;
+import io.ibid.server.auth.WebhookProvider;
+import io.ibid.server.auth.WebhookSigner;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code serve} that say how devices log in. */
+final class LoginOptions {
+    private static final Pattern BY_PROVIDER = Pattern.compile("([\\w.-]{1,64})=(.+)");
+
+    @Option(
+            names = "--auth-webhook",
+            paramLabel = "PROVIDER=URL",
+            description = "Let the service at URL decide the logins of devices that name PROVIDER. Repeatable.")
+    private List<String> webhooks = new ArrayList<>();
+
+    @Option(
+            names = "--webhook-secret",
+            paramLabel = "SECRET",
+            description = "Sign requests to webhooks with this base64 secret. Repeat it while you rotate the secret.")
+    @Secret
+    private List<String> webhookSecrets = new ArrayList<>();
+
+    @Option(
+            names = "--oidc-issuer",
+            paramLabel = "PROVIDER=URL",
+            description =
+                    "Accept the tokens of an OpenID Connect issuer; needs --oidc-audience and --oidc-permissions. Repeatable.")
+    private List<String> issuers = new ArrayList<>();
+
+    @Option(
+            names = "--oidc-audience",
+            paramLabel = "PROVIDER=AUDIENCE",
+            description =
+                    "The audience that the issuer's tokens must have. {database} in it stands for the database's id.")
+    private List<String> audiences = new ArrayList<>();
+
+    @Option(
+            names = "--oidc-permissions",
+            paramLabel = "PROVIDER=FILE",
+            description = "A JSON file of permissions whose rules may use the token's claims: _id.shop == {{shop}}.")
+    private List<String> templates = new ArrayList<>();
+
+    @Option(
+            names = "--oidc-lifetime",
+            paramLabel = "PROVIDER=SECONDS",
+            description = "How long a login with the issuer's token lasts. Default: until the token expires.")
+    private List<String> lifetimes = new ArrayList<>();
+
+    @Option(
+            names = "--auth-timeout",
+            paramLabel = "SECONDS",
+            description = "How long to wait for a webhook or an issuer. Default: 10.")
+    private @Nullable Integer timeoutSeconds;
+
+    @Option(
+            names = "--dev-token",
+            paramLabel = "T",
+            description = "The token of development logins, which have every right. Default: any token is accepted,"
+                    + " but only on loopback, without a proxy and without a provider.")
+    @Secret
+    private @Nullable String devToken;
+
+    void configure(ServerOptions server, String mainDatabaseId) {
+        if (devToken != null && devToken.isEmpty()) {
+            throw CommandFailure.usage("--dev-token must not be empty");
+        }
+        List<IdentityProvider> providers = new ArrayList<>();
+        try {
+            providers.addAll(webhookProviders());
+            providers.addAll(oidcProviders(mainDatabaseId));
+        } catch (IbidException e) {
+            throw CommandFailure.usage(String.valueOf(e.getMessage()));
+        }
+        if (providers.isEmpty() && timeoutSeconds != null) {
+            throw CommandFailure.usage("--auth-timeout needs --auth-webhook or --oidc-issuer");
+        }
+        server.developmentToken(devToken).providers(providers);
+    }
+
+    private List<WebhookProvider> webhookProviders() {
+        if (webhooks.isEmpty() && !webhookSecrets.isEmpty()) {
+            throw CommandFailure.usage("--webhook-secret needs --auth-webhook");
+        }
+        WebhookSigner signer = new WebhookSigner(webhookSecrets);
+        return byProvider("--auth-webhook", webhooks).entrySet().stream()
+                .map(url -> new WebhookProvider(url.getKey(), url.getValue(), signer, timeout()))
+                .toList();
+    }
+
+    private List<OidcProvider> oidcProviders(String mainDatabaseId) {
+        Map<String, String> issuerOf = byProvider("--oidc-issuer", issuers);
+        Map<String, String> audienceOf = ofIssuers("--oidc-audience", audiences, issuerOf.keySet());
+        Map<String, String> templateOf = ofIssuers("--oidc-permissions", templates, issuerOf.keySet());
+        Map<String, String> lifetimeOf = ofIssuers("--oidc-lifetime", lifetimes, issuerOf.keySet());
+        List<OidcProvider> providers = new ArrayList<>();
+        issuerOf.forEach((name, issuer) -> {
+            String audience = audienceOf.get(name);
+            String template = templateOf.get(name);
+            if (audience == null || template == null) {
+                throw CommandFailure.usage("--oidc-issuer " + name + " needs --oidc-audience " + name
+                        + "=AUDIENCE and --oidc-permissions " + name + "=FILE");
+            }
+            OidcProvider.Options options = new OidcProvider.Options(
+                    issuer,
+                    audience,
+                    mainDatabaseId,
+                    PermissionsFile.read("--oidc-permissions", Path.of(template)),
+                    lifetime(lifetimeOf.get(name)));
+            providers.add(new OidcProvider(name, options, timeout()));
+        });
+        return providers;
+    }
+
+    private static @Nullable Duration lifetime(@Nullable String seconds) {
+        if (seconds != null && !seconds.matches("[1-9]\\d{0,8}")) {
+            throw CommandFailure.usage("--oidc-lifetime must be from 1 to 999999999 seconds, not " + seconds);
+        }
+        return seconds == null ? null : Duration.ofSeconds(Long.parseLong(seconds));
+    }
+
+    private Duration timeout() {
+        if (timeoutSeconds == null) {
+            return Duration.ofMillis(PROVIDER_TIMEOUT_MS.value());
+        }
+        long deviceWaits = Duration.ofMillis(LOGIN_RESPONSE_MS.value()).toSeconds();
+        if (timeoutSeconds < 1 || timeoutSeconds >= deviceWaits) {
+            throw CommandFailure.usage("--auth-timeout must be at least 1, and less than the " + deviceWaits
+                    + " seconds for which a device waits");
+        }
+        return Duration.ofSeconds(timeoutSeconds);
+    }
+
+    private static Map<String, String> ofIssuers(String option, List<String> values, Set<String> issuerNames) {
+        Map<String, String> byName = byProvider(option, values);
+        for (String name : byName.keySet()) {
+            if (!issuerNames.contains(name)) {
+                throw CommandFailure.usage(option + " names the provider " + name + ", which has no --oidc-issuer");
+            }
+        }
+        return byName;
+    }
+
+    /** Errors do not quote a value, because a URL may contain a secret. */
+    private static Map<String, String> byProvider(String option, List<String> values) {
+        Map<String, String> byName = new LinkedHashMap<>();
+        for (String value : values) {
+            Matcher pair = BY_PROVIDER.matcher(value);
+            if (!pair.matches()) {
+                throw CommandFailure.usage(
+                        option
+                                + " must start with PROVIDER=, where PROVIDER has up to 64 letters, digits, dots, hyphens and underscores");
+            }
+            if (byName.put(pair.group(1), pair.group(2)) != null) {
+                throw CommandFailure.usage(option + " names the provider " + pair.group(1) + " twice");
+            }
+        }
+        return byName;
+    }
+}

@@ -1,0 +1,85 @@
+package io.ibid.cli.service;
+
+import io.ibid.cli.config.SystemParameter;
+import io.ibid.cli.logging.LogOptions;
+import io.ibid.cli.terminal.Console;
+import io.ibid.core.settings.Parameters;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.server.Server;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The options with which {@code serve} and {@code peer} run as a service: name, system parameters, log and shutdown. */
+final class ProcessOptions {
+    @Option(
+            names = "--device-name",
+            paramLabel = "NAME",
+            description = "The name under which other peers see this one. Default: the host's name.")
+    private @Nullable String deviceName;
+
+    @Option(
+            names = "--parameter",
+            paramLabel = "NAME=VALUE",
+            converter = SystemParameter.Converter.class,
+            description = "The value of a system parameter at the start, as JSON or plain text. Repeatable.")
+    private List<SystemParameter> parameters = List.of();
+
+    @Mixin
+    private LogOptions log = new LogOptions();
+
+    @Option(
+            names = "--drain-delay",
+            paramLabel = "SECONDS",
+            converter = Seconds.class,
+            description = "How long requests are still accepted after SIGTERM, while /ready fails. Default: 0.")
+    private Duration drainDelay = Duration.ZERO;
+
+    @Option(
+            names = "--drain-timeout",
+            paramLabel = "SECONDS",
+            converter = Seconds.class,
+            description = "How long a shutdown waits for running requests. Default: 15.")
+    private Duration drainTimeout = Duration.ofSeconds(15);
+
+    static final class Seconds implements ITypeConverter<Duration> {
+        @Override
+        public Duration convert(String text) {
+            if (!text.matches("[0-9]{1,5}")) {
+                throw new TypeConversionException("expected whole seconds from 0 to 99999, not '" + text + "'");
+            }
+            return Duration.ofSeconds(Integer.parseInt(text));
+        }
+    }
+
+    /** Configures the log and the database, and opens the database. */
+    ServingProcess start(DatabaseOptions database, CommandLine command) {
+        ReplicaFolder.requireNoCluster(Objects.requireNonNull(database.directory()));
+        return new ServingProcess(lifecycle(database, command), deviceName());
+    }
+
+    /** Configures the log and the database, and opens nothing. */
+    ServiceLifecycle lifecycle(DatabaseOptions database, CommandLine command) {
+        log.apply(command);
+        Value.Struct values = SystemParameter.toStruct(parameters);
+        Parameters.warnings(values).forEach(warning -> Console.warning(command.getErr(), warning));
+        return new ServiceLifecycle(database.withParameters(values), this, command.getOut(), command.getErr());
+    }
+
+    String deviceName() {
+        return deviceName == null ? Device.name() : Device.shortened(deviceName);
+    }
+
+    void drain(Server server) {
+        server.drain(drainDelay, drainTimeout);
+    }
+}

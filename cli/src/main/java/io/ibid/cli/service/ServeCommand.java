@@ -1,0 +1,108 @@
+package io.ibid.cli.service;
+
+import io.ibid.cli.options.Address;
+import io.ibid.cli.terminal.Console;
+import io.ibid.cluster.node.NodeOptions;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.server.ServerOptions;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code ./ibid serve}: a server for one database. */
+@Command(
+        name = "serve",
+        description = {
+            "Serve a database: statements over HTTP, and sync with any number of peers.",
+            "Once started, it prints one line: ready http=URL peer=HOST:PORT database=ID. SIGTERM and Ctrl-C stop it cleanly.",
+            "Logs go to stderr. The HTTP port uses TLS unless its address is loopback.",
+            "With --kafka and --cluster-key, several servers replicate their databases and survive the loss of one."
+        },
+        footerHeading = "%nExample:%n",
+        footer = "  ./ibid serve --data /var/lib/ibid --http 127.0.0.1:4080 --peer 127.0.0.1:4040")
+public final class ServeCommand implements Callable<Integer> {
+    @Mixin
+    private ServingOptions options = new ServingOptions();
+
+    @Option(
+            names = "--http",
+            paramLabel = "HOST:PORT",
+            defaultValue = "127.0.0.1:4080",
+            description = "Address to listen on for HTTP; port 0 picks a free port. Default: 127.0.0.1:4080.")
+    private String http;
+
+    @Option(
+            names = "--peer",
+            paramLabel = "HOST:PORT",
+            defaultValue = "127.0.0.1:4040",
+            description = "Address to listen on for peers; port 0 picks a free port. Default: 127.0.0.1:4040.")
+    private String peer;
+
+    @Mixin
+    private LoginOptions logins = new LoginOptions();
+
+    @Mixin
+    private ConnectOptions upstream = new ConnectOptions();
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private ProcessOptions service = new ProcessOptions();
+
+    @Spec
+    private CommandSpec spec;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        ServerOptions server = options.http(Address.of("--http", http));
+        logins.configure(server, options.databaseId());
+        Address peerAddress = Address.of("--peer", peer);
+        DatabaseOptions database = options.secured(DatabaseOptions.server(options.folder(), options.databaseId()));
+        if (database.sharedKey() == null && server.providers().isEmpty()) {
+            checkOpenPeerPort(peerAddress, server.developmentToken() != null);
+        }
+        Consumer<OpenDatabase> region = upstream.forServer(database.sharedKey() != null, server.developmentToken());
+        if (!upstream.addresses().isEmpty()) {
+            upstream.noteIfUnsubscribed(spec.commandLine().getErr(), "server", "no documents from its upstream");
+        }
+        if (cluster.isEnabled()) {
+            cluster.configure(server);
+            try (ServiceLifecycle lifecycle = service.lifecycle(database, spec.commandLine())) {
+                NodeOptions node = cluster.node(
+                        lifecycle.main(), service.deviceName(), new NodeOptions.Upstream(upstream.addresses(), region));
+                return ClusterProcess.serve(lifecycle, node, server, peerAddress);
+            }
+        }
+        try (ServingProcess process = service.start(database, spec.commandLine())) {
+            process.configure(region);
+            process.http(server);
+            process.sync(List.of(peerAddress.toString()), upstream.addresses());
+            return process.serve();
+        }
+    }
+
+    /** Without a provider and a shared key, the peer port asks peers on this machine for no credential. */
+    private void checkOpenPeerPort(Address address, boolean hasDevelopmentToken) {
+        if (hasDevelopmentToken) {
+            Console.warning(
+                    spec.commandLine().getErr(),
+                    "--dev-token does not guard the --peer port: any process on this machine can sync there with every"
+                            + " right. A provider (--auth-webhook, --oidc-issuer) or --shared-key closes it.");
+            return;
+        }
+        try {
+            PeerAddress.parse(address.toString()).resolveLoopback();
+        } catch (UnknownHostException reportedWhenListening) {
+            // Opening the port fails next, and names the host.
+        }
+    }
+}

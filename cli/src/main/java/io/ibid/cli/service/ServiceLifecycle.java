@@ -1,0 +1,133 @@
+package io.ibid.cli.service;
+
+import io.ibid.cli.options.Address;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.Console;
+import io.ibid.cli.terminal.FileErrors;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.Pem;
+import io.ibid.server.Server;
+import io.ibid.server.ServerOptions;
+import io.ibid.server.tls.TlsChoice;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The ready line and the shutdown of {@code serve} and {@code peer}. What is open is closed in reverse order, so that a client never meets a
+ * closed database behind an open port.
+ */
+final class ServiceLifecycle implements AutoCloseable {
+    private final DatabaseOptions main;
+    private final ProcessOptions service;
+    private final PrintWriter out;
+    private final PrintWriter err;
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final StringBuilder ready = new StringBuilder("ready");
+    private @Nullable Server server;
+
+    ServiceLifecycle(DatabaseOptions main, ProcessOptions service, PrintWriter out, PrintWriter err) {
+        this.main = main;
+        this.service = service;
+        this.out = out;
+        this.err = err;
+    }
+
+    /** The main database, with the system parameters of the command line. */
+    DatabaseOptions main() {
+        return main;
+    }
+
+    <T extends AutoCloseable> T own(T resource) {
+        open.push(resource);
+        return resource;
+    }
+
+    /** Owns a server that has just started, and tells the operator how to reach it. */
+    void announce(Server started, ServerOptions options) {
+        server = own(started);
+        if (options.tls() instanceof TlsChoice.FromOwnAuthority) {
+            publishAuthority();
+        }
+        ready.append(" http=")
+                .append(started.scheme())
+                .append("://")
+                .append(new Address(started.host(), started.port()));
+        String generated = started.generatedApiKey();
+        if (generated != null) {
+            err.println("The API key of this server is " + generated
+                    + " (it is shown this once; --api-key or IBID_OPERATOR_KEY sets another).");
+        }
+    }
+
+    void announcePeerPort(String address) {
+        ready.append(" peer=").append(address);
+    }
+
+    /** Writes the certificate that clients of the HTTP port must trust into the data folder. */
+    private void publishAuthority() {
+        Path folder = Objects.requireNonNull(main.directory());
+        Path file = folder.resolveSibling("ca.pem");
+        String pem = Pem.of(CertificateAuthority.open(folder, main.databaseId()).certificate());
+        try {
+            DurableFile.write(file, pem.getBytes(StandardCharsets.US_ASCII), false);
+        } catch (IOException e) {
+            throw CommandFailure.failure("cannot write the CA certificate " + file + ": " + FileErrors.reason(e));
+        }
+        err.println("The TLS certificate is from this server's own CA. Clients trust it with: --ca " + file);
+    }
+
+    /** Prints the ready line and stays until the process is told to end, then closes everything and ends it. */
+    int serve() {
+        CountDownLatch closed = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> end(closed), "ibid-shutdown"));
+        out.println(ready.append(" database=").append(main.databaseId()));
+        out.flush();
+        try {
+            closed.await();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return 0;
+    }
+
+    /** A signal alone would make the exit code 143, which says that it did not end well. */
+    @SuppressWarnings("CatchAndPrintStackTrace")
+    private void end(CountDownLatch closed) {
+        int code = 0;
+        try {
+            if (server != null) {
+                service.drain(server);
+            }
+            close();
+        } catch (RuntimeException failure) {
+            Console.error(err, String.valueOf(failure.getMessage()));
+            code = CommandFailure.FAILURE;
+        }
+        out.flush();
+        err.flush();
+        closed.countDown();
+        Runtime.getRuntime().halt(code);
+    }
+
+    @Override
+    public synchronized void close() {
+        while (!open.isEmpty()) {
+            try {
+                open.pop().close();
+            } catch (RuntimeException failure) {
+                throw failure;
+            } catch (Exception failure) {
+                throw new IllegalStateException(failure);
+            }
+        }
+    }
+}

@@ -1,0 +1,108 @@
+package io.ibid.cli.service;
+
+import io.ibid.cli.options.TrafficOptions;
+import io.ibid.cli.options.Address;
+import io.ibid.cli.options.DataFolder;
+import io.ibid.cli.config.Secret;
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.cli.terminal.FileErrors;
+import io.ibid.cli.terminal.Installation;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.server.ServerOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** The options that {@code serve} and {@code peer} have in common: where the database lies, and who may ask it over HTTP. */
+final class ServingOptions {
+    private static final String KEYGEN_HINT = "; use the key file of the other peers, or create one with: "
+            + Installation.CURRENT.program() + " keygen FILE";
+
+    @Option(
+            names = "--data",
+            required = true,
+            paramLabel = "DIR",
+            description = "The data folder, created when absent.")
+    private String data;
+
+    @Option(
+            names = "--database",
+            paramLabel = "ID",
+            defaultValue = DataFolder.DATABASE,
+            description =
+                    "The id of the database, which is a folder of that name in DIR. Remote peers must use the same id. Default: demo.")
+    private String databaseId;
+
+    /** {@code IBID_API_KEY} is left to the client commands: it may hold a key with fewer rights, or that of another server. */
+    @Option(
+            names = "--api-key",
+            paramLabel = "KEY",
+            description =
+                    "The operator key of the HTTP API, 16 characters or more. Default: the variable IBID_OPERATOR_KEY, or a key"
+                            + " that is generated at the first start and shown once.")
+    @Secret(variable = "IBID_OPERATOR_KEY")
+    private @Nullable String apiKey;
+
+    @Option(
+            names = "--shared-key",
+            paramLabel = "FILE",
+            description =
+                    "The key file that all peers of a group share, as the command keygen creates it (P-256 in PKCS#8, as PEM or"
+                            + " base64). Connections then use TLS, reject peers without the key, and may leave this machine.")
+    private @Nullable Path sharedKey;
+
+    @Mixin
+    private TlsOptions tls = new TlsOptions();
+
+    @Mixin
+    private TrafficOptions traffic = new TrafficOptions();
+
+    /** What the database is opened with, in addition. */
+    DatabaseOptions secured(DatabaseOptions options) {
+        Path file = sharedKey;
+        if (file == null) {
+            return options;
+        }
+        try {
+            return options.sharing(SharedKey.parse(Files.readString(file)));
+        } catch (IOException e) {
+            throw CommandFailure.usage(
+                    "--shared-key " + file + " cannot be read: " + FileErrors.reason(e) + KEYGEN_HINT);
+        } catch (IbidException e) {
+            throw CommandFailure.failure("--shared-key " + file + ": " + e.getMessage() + KEYGEN_HINT);
+        }
+    }
+
+    /** The options of the HTTP port that {@code serve} and {@code peer} share. */
+    ServerOptions http(Address address) {
+        ServerOptions server = new ServerOptions(address.host(), address.port())
+                .operatorKey(apiKey)
+                .tls(tls.choice(address.host()));
+        traffic.configure(server);
+        return server;
+    }
+
+    /** Refuses the options of the HTTP port on a peer that has none. */
+    void requireNoHttpOptions() {
+        if (apiKey != null) {
+            throw CommandFailure.usage("--api-key can only be used with --http HOST:PORT");
+        }
+        if (tls.isGiven() || traffic.isGiven()) {
+            throw CommandFailure.usage("the options for TLS, CORS and limits can only be used with --http HOST:PORT");
+        }
+    }
+
+    /** The database's own folder. */
+    Path folder() {
+        return DataFolder.of(data, databaseId);
+    }
+
+    String databaseId() {
+        return databaseId;
+    }
+}

@@ -1,0 +1,78 @@
+package io.ibid.cli.service;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.peer.logging.LogRotation;
+import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.server.Server;
+import io.ibid.server.ServerOptions;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** One database that this process serves until the process is stopped: what a single server and a peer have in common. */
+final class ServingProcess implements AutoCloseable {
+    private final ServiceLifecycle lifecycle;
+    private final OpenDatabase database;
+
+    /** Opens the database. */
+    ServingProcess(ServiceLifecycle lifecycle, String deviceName) {
+        this.lifecycle = lifecycle;
+        this.database = lifecycle.own(OpenDatabase.open(lifecycle.main()));
+        if (!lifecycle.main().server()) {
+            keepLog(database.directory().resolve(LogRouter.FOLDER));
+        }
+        database.mesh().introduce(Device.described(deviceName, PeerDescription.NO_METADATA));
+    }
+
+    /** In files too, so that a server can ask for it. On stderr comes what came before. */
+    private void keepLog(Path folder) {
+        LogRouter log = LogRouter.INSTANCE;
+        Logger provider = LoggerFactory.getLogger("io.ibid");
+        Stream.of(Level.values())
+                .filter(provider::isEnabledForLevel)
+                .max(Comparator.naturalOrder())
+                .ifPresent(log::setMinimum);
+        Logs.install(log);
+        log.open(folder, () -> LogRotation.of(database.parameters()));
+        lifecycle.own(() -> log.close(folder));
+    }
+
+    /** Answers statements over HTTP. */
+    void http(ServerOptions options) {
+        lifecycle.announce(Server.start(database, options), options);
+    }
+
+    /** Applies options that must be in force before a port opens. */
+    void configure(Consumer<OpenDatabase> options) {
+        options.accept(database);
+    }
+
+    /** Fetches the attachments of all documents, as a server does. */
+    void fetchAttachments() {
+        database.attachments().fetchAutomatically();
+    }
+
+    /** Listens for peers and dials peers. */
+    void sync(List<String> listen, List<String> connect) {
+        database.sync().start(listen, connect);
+        database.sync().listening().forEach(lifecycle::announcePeerPort);
+    }
+
+    /** See {@link ServiceLifecycle#serve}. */
+    int serve() {
+        return lifecycle.serve();
+    }
+
+    @Override
+    public void close() {
+        lifecycle.close();
+    }
+}

@@ -1,0 +1,114 @@
+package io.ibid.cli.checkout;
+
+import io.ibid.cli.Main;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.simulation.Worlds;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.util.List;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class SimulateCommandTest {
+    private final StringWriter out = new StringWriter();
+    private final StringWriter err = new StringWriter();
+
+    private int run(String... arguments) {
+        return Main.run(new PrintWriter(out), new PrintWriter(err), arguments);
+    }
+
+    @Test
+    @Tag("slow")
+    void a_seed_is_repeated_exactly() {
+        assertThat(run("simulate", "--seed", "3", "--peers", "4")).isZero();
+        assertThat(run("simulate", "--seed", "3", "--peers", "4")).isZero();
+        String[] lines = out.toString().split("\n", -1);
+        assertThat(lines[0]).startsWith("seed 3: ").isEqualTo(lines[1]);
+    }
+
+    @Test
+    @Tag("slow")
+    void a_broken_rule_is_noticed_and_the_seed_is_told() {
+        assertThat(run("simulate", "--seeds", "1..100", "--break", "halfunit")).isEqualTo(1);
+        assertThat(err.toString()).startsWith("error: seed ").contains("repeat it with ./ibid simulate --seed ");
+        assertThat(out.toString().lines().count()).isGreaterThan(2);
+    }
+
+    @Test
+    void a_rule_of_the_kernel_is_missed_in_the_history_of_one_document() {
+        assertThat(run("simulate", "--seeds", "1..100", "--break", "nozero")).isEqualTo(1);
+        assertThat(err.toString()).startsWith("error: seed ").contains("kernel history");
+    }
+
+    @Test
+    @Tag("slow")
+    void the_trace_of_a_storm_tells_what_it_strikes_at() {
+        assertThat(run("simulate", "--seed", "137", "--storm", "--trace")).isZero();
+
+        assertThat(out.toString()).containsPattern("strike +RESET after \\w+ of peer-");
+    }
+
+    @Test
+    @Tag("slow")
+    void a_cluster_passes_with_fencing_and_fails_without() {
+        assertThat(run("simulate", "--seed", "2", "--cluster")).isZero();
+        assertThat(out.toString()).containsPattern("^seed 2: \\d+ terms, .*: no violations");
+        assertThat(run("simulate", "--break", "nofence")).isEqualTo(1);
+        assertThat(err.toString()).contains("--break nofence --cluster");
+    }
+
+    @Test
+    void the_rules_are_listed() {
+        assertThat(run("simulate", "--break", "list")).isZero();
+        assertThat(out.toString())
+                .containsPattern("I2 +progressive, nofloor, nodepart")
+                .containsPattern("I14 +applyclock\n");
+    }
+
+    @Test
+    @Tag("slow")
+    void a_world_that_goes_wrong_is_shrunk() {
+        assertThat(run("simulate", "--seed", "1", "--break", "halfunit", "--shrink"))
+                .isEqualTo(1);
+        assertThat(out.toString()).contains("# only the first ").contains("  begin  ");
+    }
+
+    @Test
+    @Tag("slow")
+    void the_long_form_runs_many_seeds_and_one_world_of_many_peers_and_says_how_far_it_is() {
+        assertThat(run("simulate", "--long", "--seeds", "7..9", "--peers", "2")).isZero();
+        assertThat(out.toString().lines())
+                .contains("seeds 7 to 9: no violations", "one run of 2 peers that share 1000 documents")
+                .contains("  50 of 100 updates are written")
+                .last()
+                .asString()
+                .startsWith("seed 7: 2 peers");
+    }
+
+    /** Two hundred worlds would take minutes, so the judgement is asked for alone. */
+    @Test
+    void many_worlds_in_which_something_was_never_said_have_failed() {
+        TreeSet<String> messages = new TreeSet<>(Worlds.unseen(new TreeSet<>()));
+        SimulateCommand.requireAll(messages);
+        messages.removeAll(List.of("NEED", "RESET CHAIN"));
+        assertThatThrownBy(() -> SimulateCommand.requireAll(messages))
+                .isInstanceOfSatisfying(
+                        CommandFailure.class,
+                        failure -> assertThat(failure.exitCode()).isEqualTo(1))
+                .hasMessageContaining("were never sent: RESET CHAIN, NEED");
+    }
+
+    @Test
+    void nonsense_is_refused() {
+        assertThat(run("simulate", "--break", "everything")).isEqualTo(2);
+        assertThat(run("simulate", "--seeds", "9..1")).isEqualTo(2);
+        assertThat(run("simulate", "--seeds", "1-9")).isEqualTo(2);
+        assertThat(run("simulate", "--seed", "1", "--seeds", "1..2")).isEqualTo(2);
+        assertThat(run("simulate", "--peers", "1")).isEqualTo(2);
+        assertThat(err.toString().lines()).allMatch(line -> line.startsWith("error: --"));
+    }
+}

@@ -1,0 +1,65 @@
+package io.ibid.cli.service;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.cluster.objects.ObjectStoreSettings;
+import io.ibid.cluster.objects.store.ObjectStore;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
+
+class ObjectStoreOptionsTest {
+    private static final Map<String, String> AWS = Map.of(
+            "AWS_ACCESS_KEY_ID", "id", "AWS_SECRET_ACCESS_KEY", "secret", "AWS_ENDPOINT_URL", "http://127.0.0.1:8333");
+
+    private static ObjectStoreSettings settings(Map<String, String> environment, String... arguments) {
+        return CommandLine.populateCommand(new ObjectStoreOptions(), arguments).settings(environment);
+    }
+
+    private static String location(ObjectStoreSettings settings) {
+        try (ObjectStore store = settings.opener().get()) {
+            return store.location();
+        }
+    }
+
+    @Test
+    void aFolderNeedsNothingElse() {
+        assertThat(settings(AWS)).isNull();
+        ObjectStoreSettings settings = settings(Map.of(), "--object-store", "shared");
+
+        assertThat(location(settings))
+                .isEqualTo(Path.of("shared").toAbsolutePath().toString());
+        assertThat(settings.checkpointInterval()).isEqualTo(Duration.ofMinutes(10));
+    }
+
+    @Test
+    void optionsWinOverTheVariablesOfAws() {
+        assertThat(location(settings(AWS, "--object-store", "s3://data/a")))
+                .isEqualTo("s3://data/a/ at http://127.0.0.1:8333");
+        assertThat(location(settings(AWS, "--object-store", "s3://data", "--s3-endpoint", "http://127.0.0.1:9000")))
+                .isEqualTo("s3://data/ at http://127.0.0.1:9000");
+        assertThatThrownBy(() -> settings(AWS, "--object-store", "s3://data", "--s3-access-key", "other"))
+                .hasMessageContaining("needs both --s3-access-key and --s3-secret-key");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            --object-store=s3://data                              | AWS_ACCESS_KEY_ID
+            --object-store=https://s3.example/data                | a folder or s3://BUCKET
+            --object-store=s3:/data                               | a folder or s3://BUCKET
+            --object-store=                                       | must not be empty
+            --object-store=s3://data --s3-endpoint=127.0.0.1:8333 | http://HOST[:PORT]
+            --object-store=s3://data --s3-region=a/b              | not an S3 region
+            --object-store=shared --s3-region=eu-west-1           | need --object-store s3://
+            --object-store=shared --checkpoint-interval=0         | at least 1 second
+            --checkpoint-interval=5                               | needs --object-store
+            """)
+    void aMistakeIsNamed(String arguments, String message) {
+        assertThatThrownBy(() -> settings(Map.of(), arguments.split(" "))).hasMessageContaining(message);
+    }
+}
