@@ -281,7 +281,7 @@
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
       <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>.mvn/format</module><module>kotlin</module><module>examples</module><module>distribution</module></modules>
+      <modules><module>.mvn/format</module><module>kotlin</module><module>examples</module><module>distribution</module><module>acceptance</module></modules>
       <build>
         <plugins>
           <plugin>

@@ -9,11 +9,6 @@
   <artifactId>ibid-cli</artifactId>
   <name>Ibid cli</name>
 
-  <properties>
-    <!-- Much of the time of processes is waiting. -->
-    <ibid.test.jvms>3</ibid.test.jvms>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId></dependency>
@@ -28,38 +23,10 @@
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <!-- Sends the System.Logger of Helidon to the same log. It affects the whole JVM, so the library ibid-server does not bring it. -->
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><scope>runtime</scope></dependency>
-    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>typescript</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
     <plugins>
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <executions>
-          <execution><id>default-jar</id><phase>process-classes</phase></execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <artifactId>maven-surefire-plugin</artifactId>
-        <configuration>
-          <!-- Tests start processes, and of jars Java can keep classes for the next start. -->
-          <classesDirectory>${project.build.directory}/${project.build.finalName}.jar</classesDirectory>
-        </configuration>
-        <executions>
-          <execution>
-            <id>alone</id>
-            <goals><goal>test</goal></goals>
-            <configuration>
-              <forkCount>1</forkCount>
-              <groups>alone</groups>
-              <excludedGroups>${ibid.tags.excluded}</excludedGroups>
-              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- The launcher reads target/fast/classpath. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -1,0 +1,47 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.ibid</groupId>
+    <artifactId>ibid</artifactId>
+    <version>0.3.0</version>
+  </parent>
+  <artifactId>ibid-acceptance</artifactId>
+  <name>Ibid acceptance</name>
+  <description>Tests of the whole product: real processes, browsers and brokers.</description>
+
+  <properties>
+    <!-- Much of the time of processes is waiting. -->
+    <ibid.test.jvms>3</ibid.test.jvms>
+  </properties>
+
+  <dependencies>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-cli</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.seleniumhq.selenium</groupId><artifactId>selenium-chrome-driver</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.deque.html.axe-core</groupId><artifactId>selenium</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>typescript</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <plugins>
+      <plugin><artifactId>maven-jar-plugin</artifactId><configuration><skipIfEmpty>true</skipIfEmpty></configuration></plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>alone</id>
+            <goals><goal>test</goal></goals>
+            <configuration>
+              <forkCount>1</forkCount>
+              <groups>alone</groups>
+              <excludedGroups>${ibid.tags.excluded}</excludedGroups>
+              <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>

@@ -1,0 +1,110 @@
+package io.ibid.acceptance.commands;
+
+import io.ibid.cli.Main;
+import static io.ibid.acceptance.mesh.Scene.CARS;
+import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_PATIENCE_MS;
+import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_TIMEOUT_MS;
+import static io.ibid.core.threshold.DiagnosisThreshold.FINDINGS_PER_CAUSE;
+import static io.ibid.core.threshold.DiagnosisThreshold.FIRST_SEARCH_MS;
+import static io.ibid.core.threshold.DiagnosisThreshold.QUOTED_CHARS;
+import static io.ibid.core.threshold.DiagnosisThreshold.REJECTIONS;
+import static io.ibid.core.threshold.DiagnosisThreshold.REJECTION_REPORTED_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.acceptance.mesh.Scene;
+import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.threshold.DiagnosisThreshold;
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.runtime.diagnosis.Cause;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Crosses every threshold of the diagnosis. */
+@Tag("slow")
+class DiagnosisThresholdTest {
+    private final ThresholdCoverage coverage = new ThresholdCoverage();
+    private final Tuning tuning = Tuning.production().recordingTo(coverage);
+    private final StringWriter output = new StringWriter();
+
+    @Test
+    void both_sides_of_every_threshold_give_the_right_result() throws Exception {
+        try (Scene scene = new Scene();
+                ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            rejectionsAreBoundedAndExpire(scene.peer("till").subscribe(CARS).start());
+            doctorDoesNotWaitForEver(scene, "127.0.0.1:" + silent.getLocalPort());
+            aLonelySearchBecomesAFinding(scene);
+        }
+        assertThat(coverage.gaps(DiagnosisThreshold.values())).isEmpty();
+    }
+
+    private void rejectionsAreBoundedAndExpire(Member till) {
+        try (Tuning.Scope scope = tuning.with(REJECTIONS, 4)
+                .with(FINDINGS_PER_CAUSE, 2)
+                .with(QUOTED_CHARS, 5)
+                .install()) {
+            reject(till, 0, "short");
+            assertThat(till.awaitCauses(Cause.LOGIN_REJECTED))
+                    .singleElement()
+                    .asString()
+                    .endsWith("(short).");
+            for (int device = 1; device < 10; device++) {
+                reject(till, device, "longer");
+            }
+            List<String> messages = till.awaitCauses(Cause.LOGIN_REJECTED);
+            assertThat(messages).hasSize(2);
+            assertThat(messages.getLast()).endsWith("(longe...). Similar findings that are not listed: 2.");
+        }
+        try (Tuning.Scope scope = tuning.with(REJECTION_REPORTED_MS, 1).install()) {
+            till.awaitCauses();
+        }
+    }
+
+    private static void reject(Member peer, int device, String reason) {
+        byte[] key = new byte[PeerKey.LENGTH];
+        Arrays.fill(key, (byte) device);
+        peer.database
+                .sync()
+                .reportRejectedLogin(
+                        InetAddress.getLoopbackAddress(),
+                        PeerKey.of(key),
+                        new ConnectionFailure(ConnectionFailure.Kind.LOGIN_REJECTED, reason));
+    }
+
+    private void doctorDoesNotWaitForEver(Scene scene, String silent) {
+        Member till = scene.peer("till").subscribe(CARS);
+        String url = till.serve();
+        till.database.sync().start(List.of(), List.of(silent));
+        try (Tuning.Scope scope = tuning.with(DOCTOR_PATIENCE_MS, 1).install()) {
+            assertThat(doctor(url)).isEqualTo(1);
+            assertThat(output.toString()).contains(silent);
+        }
+        try (Tuning.Scope scope = tuning.with(DOCTOR_TIMEOUT_MS, 200).install()) {
+            assertThat(doctor("http://" + silent)).isEqualTo(3);
+            assertThat(output.toString()).contains("did not respond within 0.2 s");
+        }
+    }
+
+    private int doctor(String url) {
+        return Main.run(
+                new PrintWriter(output), new PrintWriter(output), "doctor", "--url", url, "--api-key", Scene.KEY);
+    }
+
+    private void aLonelySearchBecomesAFinding(Scene scene) {
+        Member till = scene.lanPeer("till", Scene.newKey(), "demo", 0);
+        try (Tuning.Scope scope = tuning.with(FIRST_SEARCH_MS, 3_600_000).install()) {
+            till.awaitCauses(Cause.CONNECTING);
+        }
+        try (Tuning.Scope scope = tuning.with(FIRST_SEARCH_MS, 1).install()) {
+            assertThat(Scene.texts(till.findings(), "cause")).hasSize(1).doesNotContain(Cause.CONNECTING.code());
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package io.ibid.acceptance.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The launcher of a checkout. A script stands in for Maven and for Java where a test gets that far. */
+class LauncherTest {
+    private record Ended(int code, String out, String err) {}
+
+    @TempDir
+    private Path folder;
+
+    private Ended run(Path launcher, String... arguments) throws IOException, InterruptedException {
+        return run(Map.of(), launcher, arguments);
+    }
+
+    /** Without HOME, as services are started, and with further variables. */
+    private Ended run(Map<String, String> environment, Path launcher, String... arguments)
+            throws IOException, InterruptedException {
+        Path out = folder.resolve("out");
+        Path err = folder.resolve("err");
+        List<String> command = new ArrayList<>(List.of("bash", "--norc", launcher.toString()));
+        command.addAll(List.of(arguments));
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectOutput(out.toFile())
+                .redirectError(err.toFile());
+        builder.environment().remove("HOME");
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        assertThat(process.waitFor(30, TimeUnit.SECONDS)).isTrue();
+        return new Ended(
+                process.exitValue(),
+                Files.readString(out, StandardCharsets.UTF_8),
+                Files.readString(err, StandardCharsets.UTF_8));
+    }
+
+    private static Path launcher() {
+        Path folder = Path.of("").toAbsolutePath();
+        while (!Files.isRegularFile(folder.resolve("ibid"))) {
+            folder = folder.getParent();
+            if (folder == null) {
+                throw new AssertionError("the tests run inside the project's folder");
+            }
+        }
+        return folder.resolve("ibid");
+    }
+
+    @Test
+    void the_tests_explain_themselves() throws Exception {
+        Ended ended = run(launcher(), "test", "--help");
+        assertThat(ended.code()).isZero();
+        assertThat(ended.out()).startsWith("Usage: ./ibid test").contains("Example: ./ibid test --quick");
+    }
+
+    @Test
+    void the_tests_refuse_what_they_do_not_know() throws Exception {
+        Ended ended = run(launcher(), "test", "--fast");
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.err()).isEqualTo("error: unknown option for test: --fast; see ./ibid test --help\n");
+    }
+
+    @Test
+    void the_launcher_may_be_reached_by_links() throws Exception {
+        Path first = Files.createSymbolicLink(folder.resolve("first"), launcher());
+        Path second = Files.createSymbolicLink(folder.resolve("second"), folder.relativize(first));
+        assertThat(run(second, "test", "--help").code()).isZero();
+    }
+
+    @Test
+    void the_launcher_ignores_cdpath() throws Exception {
+        Files.createSymbolicLink(folder.resolve("checkout"), launcher().getParent());
+        assertThat(run(Map.of("CDPATH", folder.toString()), Path.of("checkout/ibid"), "test", "--help")
+                        .code())
+                .isZero();
+    }
+
+    @Test
+    void a_copy_of_the_launcher_says_that_it_needs_its_checkout() throws Exception {
+        Ended ended = run(Files.copy(launcher(), folder.resolve("ibid")), "--help");
+        assertThat(ended.code()).isEqualTo(2);
+        assertThat(ended.err()).contains("works only inside a checkout");
+    }
+
+    @Test
+    void a_folder_that_cannot_be_written_is_rejected_before_the_build() throws Exception {
+        Files.writeString(folder.resolve("file"), "");
+        assertThat(run(launcher(), "package", "--out", "file"))
+                .isEqualTo(new Ended(2, "", "error: --out file is not a folder that can be written to\n"));
+        assertThat(run(launcher(), "install", "--javadoc", "--repository=file/below"))
+                .isEqualTo(new Ended(2, "", "error: --repository file/below is not a folder that can be written to\n"));
+    }
+
+    @Test
+    void java_takes_text_as_utf_8_where_no_locale_says_so() throws Exception {
+        Map<String, String> environment = withFakeMaven(fakeJdk(21), Map.of("LC_ALL", "C"));
+        assertThat(run(environment, fakeCheckout(), "status").out()).isEqualTo("Java 21 in C.UTF-8\n");
+    }
+
+    @Test
+    void java_home_wins_over_a_newer_jdk_unless_it_is_too_old() throws Exception {
+        Path launcher = fakeCheckout();
+        Path newer = fakeJdk(999);
+        assertThat(run(withFakeMaven(newer, Map.of("JAVA_HOME", fakeJdk(21).toString())), launcher, "status")
+                        .out())
+                .startsWith("Java 21 ");
+        assertThat(run(withFakeMaven(newer, Map.of("JAVA_HOME", fakeJdk(17).toString())), launcher, "status")
+                        .out())
+                .startsWith("Java 999 ");
+    }
+
+    @Test
+    void only_a_changed_source_causes_a_build_whatever_its_date() throws Exception {
+        Map<String, String> environment = withFakeMaven(fakeJdk(21), Map.of());
+        Path launcher = fakeCheckout();
+        Path source =
+                Files.createDirectories(launcher.resolveSibling("cli/src/main")).resolve("Main.java");
+        FileTime future = FileTime.from(Instant.parse("2100-01-01T00:00:00Z"));
+        Files.setLastModifiedTime(Files.writeString(source, "first"), future);
+        assertThat(run(environment, launcher, "status").err()).startsWith("building Ibid,");
+        assertThat(run(environment, launcher, "status").err()).isEmpty();
+        Files.setLastModifiedTime(Files.writeString(source, "other"), future);
+        assertThat(run(environment, launcher, "status").err()).startsWith("building Ibid again");
+    }
+
+    @Test
+    void commands_start_from_the_class_cache_that_their_java_can_write() throws Exception {
+        Path launcher = fakeCheckout();
+        for (int version : List.of(21, 25)) {
+            Path jdk = fakeCachingJdk(version);
+            Files.deleteIfExists(launcher.resolveSibling(".ibid/current"));
+
+            assertThat(run(withFakeMaven(jdk, Map.of()), launcher, "status").out())
+                    .contains(" -XX:+VerifySharedSpaces -XX:")
+                    .containsPattern(version == 21 ? "-XX:SharedArchiveFile=.*-21.jsa" : "-XX:AOTCache=.*-25.aot");
+            assertThat(run(withFakeMaven(jdk, Map.of("IBID_JAVA_OPTIONS", "-Xshare:off")), launcher, "status")
+                            .out())
+                    .contains("-Xshare:off")
+                    .doesNotContain("classes-");
+        }
+    }
+
+    @Test
+    void an_archive_ignores_the_class_cache_of_other_jars_or_another_java() throws Exception {
+        Path root = folder.resolve("an archive");
+        for (String file : List.of("bin/ibid", "libexec/java.sh", "libexec/cache-classes.sh")) {
+            Files.createDirectories(root.resolve(file).getParent());
+            Files.copy(launcher().resolveSibling("distribution/src/archive/" + file), root.resolve(file));
+        }
+        Path jar = Files.createDirectory(root.resolve("lib")).resolve("ibid.jar");
+        Path jdk = fakeCachingJdk(25);
+        Map<String, String> environment = Map.of("JAVA_HOME", jdk.toString());
+        FileTime packed = FileTime.fromMillis(0);
+        Files.setLastModifiedTime(Files.writeString(jar, "first"), packed);
+        List<Callable<Path>> changes = List.of(
+                () -> Files.setLastModifiedTime(Files.writeString(jar, "the second"), packed),
+                () -> Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.2\"\n"),
+                () -> Files.setLastModifiedTime(jar, FileTime.from(Instant.now().plusSeconds(3_600))));
+
+        for (Callable<Path> change : changes) {
+            run(environment, root.resolve("libexec/cache-classes.sh"));
+            assertThat(run(environment, root.resolve("bin/ibid")).out())
+                    .contains(" -XX:+VerifySharedSpaces -XX:AOTCache=");
+
+            change.call();
+
+            assertThat(run(environment, root.resolve("bin/ibid")).out())
+                    .contains("io.ibid.cli.Main")
+                    .doesNotContain("AOTCache");
+        }
+        assertThat(root.resolve("libexec").toFile().list())
+                .filteredOn(name -> name.endsWith(".aot"))
+                .hasSize(1);
+    }
+
+    /** A JDK whose java prints its arguments, and writes an empty class cache on request. */
+    private Path fakeCachingJdk(int version) throws IOException {
+        Path jdk = fakeJdk(version);
+        writeScript(jdk.resolve("bin/java"), """
+            case "$*" in *AOTCacheOutput=classes* | *ArchiveClassesAtExit=classes*) touch classes ;; esac
+            echo "$*"
+            """);
+        return jdk;
+    }
+
+    /** Copies the launcher's files into a folder without sources, and returns the launcher. */
+    private Path fakeCheckout() throws IOException {
+        Path root = folder.resolve("a checkout");
+        for (String file : List.of("ibid", "distribution/src/archive/libexec/java.sh")) {
+            Files.createDirectories(root.resolve(file).getParent());
+            Files.copy(launcher().resolveSibling(file), root.resolve(file));
+        }
+        return root.resolve("ibid");
+    }
+
+    /** A JDK whose programs print its version and their locale. */
+    private Path fakeJdk(int version) throws IOException {
+        Path jdk = folder.resolve("jdk " + version);
+        for (String program : List.of("java", "javac")) {
+            writeScript(jdk.resolve("bin").resolve(program), "echo \"Java " + version + " in $LC_ALL\"");
+        }
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"" + version + ".0.1\"\n");
+        return jdk;
+    }
+
+    /** An environment with this JDK first on the PATH, and with a Maven that builds empty jars. */
+    private Map<String, String> withFakeMaven(Path jdk, Map<String, String> overrides) throws IOException {
+        writeScript(jdk.resolve("bin/mvn"), """
+            echo "Apache Maven 3.9.0"
+            for target in cli/target/fast peer/target/fast; do
+              mkdir -p $target && touch $target/empty.jar $target/classpath
+            done""");
+        Map<String, String> environment = new HashMap<>();
+        environment.put("JAVA_HOME", "");
+        environment.put("PATH", jdk.resolve("bin") + ":" + System.getenv("PATH"));
+        environment.putAll(overrides);
+        return environment;
+    }
+
+    private static void writeScript(Path file, String commands) throws IOException {
+        Files.createDirectories(file.getParent());
+        Files.writeString(file, "#!/bin/sh\n" + commands + "\n");
+        assertThat(file.toFile().setExecutable(true)).isTrue();
+    }
+}

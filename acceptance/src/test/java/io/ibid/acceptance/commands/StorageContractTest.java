@@ -1,0 +1,37 @@
+package io.ibid.acceptance.commands;
+
+import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.simulation.contract.StorageContract;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The storage of production does what worlds rely on. Peers and the simulation know nothing of each other, and are built and tested at the same time. */
+@Tag("slow")
+class StorageContractTest {
+    @TempDir
+    private Path folder;
+
+    @TestFactory
+    Stream<DynamicTest> the_small_profile_keeps_the_contract() {
+        return contract(Profile.SMALL);
+    }
+
+    @TestFactory
+    Stream<DynamicTest> the_server_profile_keeps_the_contract() {
+        return contract(Profile.SERVER);
+    }
+
+    private Stream<DynamicTest> contract(Profile profile) {
+        return StorageContract.checks().stream()
+                .map(check -> DynamicTest.dynamicTest(check.sentence(), () -> {
+                    Path directory =
+                            folder.resolve(profile + " " + check.sentence().hashCode());
+                    check.run(() -> new RocksStorage(directory, profile));
+                }));
+    }
+}

@@ -1,0 +1,187 @@
+package io.ibid.acceptance.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.Value;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
+
+/** Reading in the Data view: the table and the trees, their order, filter and position, and the states without rows. */
+@InBrowser
+class ConsoleBrowsingTest {
+    private ConsoleBrowser browser;
+    private Site site;
+    private DataView data;
+
+    @BeforeEach
+    void start(ConsoleBrowser browser, Site site) {
+        this.browser = browser;
+        this.site = site;
+        data = new DataView(browser, site);
+    }
+
+    @Test
+    void rows_are_sorted_filtered_and_live_and_the_address_restores_them() {
+        data.insert("cars", 0, 4, i -> "{\"_id\":\"c%d\",\"year\":%d,\"engine\":{\"kw\":90}}".formatted(i, 2020 - i));
+        browser.open(site, "/data/cars");
+        data.awaitIds("c0", "c1", "c2", "c3");
+        browser.assertAccessible();
+
+        browser.press("year");
+        data.awaitIds("c3", "c2", "c1", "c0");
+        browser.fill("Filter", "year < 2020 -- older ones" + Keys.ENTER);
+        data.awaitIds("c3", "c2", "c1");
+        site.execute("UPDATE cars SET year = 1999 WHERE _id = 'c0'");
+        site.execute("DELETE FROM cars WHERE _id = 'c2'");
+        data.awaitIds("c0", "c3", "c1");
+
+        browser.press("Tree");
+        browser.find(".data-trees");
+        browser.driver().navigate().refresh();
+        browser.find(".data-trees");
+        data.awaitIds("c0", "c3", "c1");
+        browser.resize(390, 800);
+        browser.assertAccessible();
+        assertThat(browser.script("return document.documentElement.scrollWidth"))
+                .isEqualTo(390L);
+
+        browser.fill("Filter", "year = = 1" + Keys.ENTER);
+        browser.awaitText("expected an expression");
+        browser.fill("Filter", "year = 1" + Keys.ENTER);
+        browser.awaitText("No document matches");
+        data.go("/data/nothing");
+        browser.awaitText("This collection has no documents");
+    }
+
+    @Test
+    void scrolling_slides_a_bounded_window_and_keeps_the_visible_rows_in_place() {
+        data.insert("numbers", 0, 1000, i -> "{\"_id\":" + i + "}");
+        browser.open(site, "/data/numbers");
+        data.awaitTop("0");
+        for (int top = 20; top <= 240; top += 20) {
+            data.scrollBy(20);
+            data.awaitTop(String.valueOf(top));
+        }
+        assertThat(data.ids()).hasSize(150);
+
+        site.execute("DELETE FROM numbers WHERE _id = 235");
+        browser.await("the deletion", () -> !data.ids().contains("235"));
+        assertThat(data.topId()).isEqualTo("240");
+
+        browser.await("the position in the address", () -> browser.fragment().endsWith("at=240"));
+        browser.driver().navigate().refresh();
+        data.awaitTop("240");
+        data.scrollBy(-20);
+        data.awaitTop("219");
+        browser.press("Next page");
+        data.awaitTop("270");
+        browser.press("Previous page");
+        data.awaitTop("219");
+        browser.press("Last documents");
+        browser.await("the last row", () -> data.ids().contains("999"));
+        browser.press("First documents");
+        data.awaitTop("0");
+    }
+
+    @Test
+    void paging_by_keyset_neither_skips_nor_repeats_values_of_any_type() {
+        List<String> ids = List.of(
+                "true",
+                "-1",
+                "9007199254740993",
+                "base64_decode('/w==')",
+                "''",
+                "'a'",
+                "[1]",
+                "{'k': base64_decode('AQ==')}",
+                "{'z': 1}");
+        List<String> values =
+                List.of("NULL", "MISSING", "1", "NULL", "base64_decode('AA==')", "MISSING", "1.0", "{'a': 1}", "'x'");
+        for (int i = 0; i < ids.size(); i++) {
+            site.execute("INSERT INTO mixed DOCUMENTS ({'_id': %s, 'v': %s})".formatted(ids.get(i), values.get(i)));
+        }
+        browser.open(site, "/data/mixed");
+
+        Object mistakes = browser.script("""
+                const { execute } = await import('./console/api.js');
+                const { toRow } = await import('./console/data/rows.js');
+                const { cursorOf, selectBackwards, selectForwards } = await import('./console/data/statements.js');
+                const read = async (statement) => (await execute(...statement)).items.map(toRow);
+                const keys = (rows) => rows.map(({ key }) => key).join();
+                const mistakes = [];
+                for (const sort of ['_id', 'v']) {
+                  const selection = { collection: 'mixed', filter: '', sort, isDescending: false };
+                  const all = await read(selectForwards(selection, null, 99));
+                  if (all.length !== 9) mistakes.push(`${all.length} rows`);
+                  for (const [index, row] of all.entries()) {
+                    const after = await read(selectForwards(selection, cursorOf(row, sort), 99));
+                    const before = await read(selectBackwards(selection, cursorOf(row, sort), 99));
+                    if (keys(after) !== keys(all.slice(index))) mistakes.push(`${sort} after ${row.key}`);
+                    if (keys(before) !== keys(all.slice(0, index + 1).reverse())) mistakes.push(`${sort} before ${row.key}`);
+                  }
+                }
+                return mistakes;
+                """);
+
+        assertThat((List<?>) mistakes).isEmpty();
+    }
+
+    @Test
+    void the_keyboard_opens_and_closes_a_document() {
+        data.insert("keys", 1, 4, i -> "{\"_id\":" + i + ",\"name\":\"n" + i + "\"}");
+        browser.open(site, "/data/keys");
+        browser.script("arguments[0].focus()", browser.find("[data-row] a"));
+
+        browser.type(Keys.ARROW_DOWN);
+        browser.type(Keys.ENTER);
+        browser.await("the document", () -> browser.find(".data-pane").getText().contains("\"n2\""));
+        browser.type(Keys.ESCAPE);
+        browser.awaitGone(".data-pane");
+
+        assertThat(browser.driver().switchTo().activeElement().getText()).isEqualTo("2");
+    }
+
+    @Test
+    void a_read_only_key_is_offered_no_change_and_a_restricted_one_sees_only_its_documents() {
+        data.insert("shops", 1, 3, i -> "{\"_id\":" + i + "}");
+        Value.Struct created = site.call("POST", "api/v5/keys", """
+                {"name": "one", "role": "read", "permissions": {"read": {"queriesByCollection": {"shops": ["_id == 1"]}}}}""");
+        browser.open(
+                new Site(site.process(), site.url(), ((Value.Text) created.get("key")).value()), "/data/shops?id=1");
+        data.awaitIds("1");
+        browser.find(".data-pane .json-tree");
+
+        assertThat(browser.text()).contains("Export").doesNotContain("Insert", "Import", "Edit", "Delete", "Attach");
+        assertThat(browser.findAll(".data-rows input, [aria-label='New collection']"))
+                .isEmpty();
+
+        data.go("/data/shops?id=2");
+        browser.awaitText("There is no such document");
+        site.call("DELETE", "api/v5/keys/one", "");
+        browser.find(".sign-in");
+    }
+
+    @Test
+    void rows_stay_while_the_server_is_unreachable_and_then_catch_up() {
+        data.insert("offline", 1, 2, i -> "{\"_id\":" + i + "}");
+        browser.open(site, "/data/offline");
+        data.awaitIds("1");
+
+        // A page that becomes visible opens its streams again, and these requests then fail as they do without a
+        // network.
+        browser.script("""
+                window.workingFetch = fetch;
+                window.fetch = () => Promise.reject(new TypeError('Failed to fetch'));
+                document.dispatchEvent(new Event('visibilitychange'));
+                """);
+        browser.awaitText("Reconnecting");
+        site.execute("INSERT INTO offline DOCUMENTS ({'_id': 2})");
+        data.awaitIds("1");
+        browser.script("window.fetch = workingFetch");
+
+        data.awaitIds("1", "2");
+        browser.awaitNoText("Reconnecting");
+    }
+}

@@ -1,0 +1,198 @@
+package io.ibid.acceptance.console;
+
+import static io.ibid.acceptance.console.ConsoleBrowser.HOSTILE;
+import static io.ibid.acceptance.console.Site.json;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.HttpServer;
+import io.ibid.acceptance.processes.Child;
+import io.ibid.core.value.Value;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The page of a device that has logged in with narrow permissions. The last tests stop the device and then the server. */
+@InBrowser
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleDeviceTest {
+    private static final String NAME = "<script>a()</script>'\"";
+    private static final String LOGIN = """
+            {"authenticated": true, "userID": %s, "expirationSeconds": 3600, "identityServiceMetadata": {"badge": %<s},
+             "permissions": {"read": {"queriesByCollection": {"orders": ["_id.shop == 'north'"]}},
+                             "write": {"queriesByCollection": {"orders": ["_id.shop == 'north'"]}}}}
+            """.formatted(json(HOSTILE));
+
+    private static HttpServer webhook;
+    private static Site server;
+    private static Site device;
+    private static String page;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws IOException {
+        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext("/", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(LOGIN.getBytes(StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        webhook.start();
+        String provider = "staff=http://127.0.0.1:" + webhook.getAddress().getPort();
+        server = Site.of(
+                Site.start(folder, "serve", "--http=127.0.0.1:0", "--peer=127.0.0.1:0", "--auth-webhook", provider));
+        Child peer = Site.start(
+                Files.createDirectory(folder.resolve("device")),
+                "peer",
+                "--http=127.0.0.1:0",
+                "--connect=" + server.url(),
+                "--login=staff:ann",
+                "--device-name=" + NAME,
+                "--subscribe=SELECT * FROM orders");
+        device = Site.of(peer);
+        page = "/mesh/" + ((Value.Text) device.call("GET", "api/v5/whoami", "").get("peerKey")).value();
+        device.execute("INSERT INTO notes DOCUMENTS ({'_id': :id})", "{\"id\": " + json(HOSTILE) + "}");
+    }
+
+    @AfterAll
+    static void stop() {
+        device.process().close();
+        server.process().close();
+        webhook.stop(0);
+    }
+
+    @Test
+    @Order(1)
+    void the_server_shows_what_a_device_syncs_and_what_not(ConsoleBrowser browser) {
+        browser.open(server, page);
+        browser.awaitText("Answered");
+        browser.find(".device-degradations");
+        browser.find(".device-findings");
+
+        // The name and the disk come from the device's report, which follows its connection.
+        browser.await("the device's name", () -> browser.find("h1").getText().equals(NAME));
+        List.of("SELECT * FROM `orders`", "_id.shop == 'north'", HOSTILE, "free")
+                .forEach(browser::awaitText);
+        assertThat(browser.find(".device-degradations").getText()).contains("notes", "<script>alert(2)", "may not");
+        assertThat(browser.find("[aria-label='Undelivered work']").getText())
+                .contains("notes", "<script>alert(2)", "change, visible", "No permission to write");
+        browser.assertAccessible();
+        browser.screenshot("device");
+    }
+
+    @Test
+    @Order(2)
+    void a_remote_query_shows_rows_that_never_sync_and_errors(ConsoleBrowser browser) {
+        browser.open(server, page + "?tab=query");
+        browser.fill("A SELECT to run on this device", "SELECT * FROM notes");
+        browser.press("Run");
+        assertThat(browser.find(".device-result td").getText()).isEqualTo(HOSTILE);
+        browser.assertAccessible();
+
+        browser.fill("A SELECT to run on this device", "SELECT * FORM notes");
+        browser.press("Run");
+        browser.awaitText("did you mean FROM?");
+    }
+
+    @Test
+    @Order(3)
+    void the_log_is_requested_and_shown(ConsoleBrowser browser) {
+        browser.open(server, page + "?tab=logs");
+        browser.press("Request the log");
+        browser.find(".log-line");
+
+        browser.fill("Search the log", "<script>alert(2)");
+        browser.await(
+                "the warning about the refused document",
+                () -> browser.findAll(".log-line").stream()
+                        .allMatch(line -> line.getText().contains("<script>alert(2)")));
+        assertThat(browser.findAll(".log-line")).isNotEmpty();
+        browser.assertAccessible();
+        browser.screenshot("device-log");
+    }
+
+    @Test
+    @Order(4)
+    void a_read_key_sees_the_page_but_neither_requests_logs_nor_queries(ConsoleBrowser browser) {
+        browser.open(server.withNewKey("reader", "read"), page);
+        browser.awaitText("_id.shop == 'north'");
+        browser.press("Logs");
+        browser.awaitText("Request the log");
+        assertThat(browser.find(".card-header button").isEnabled()).isFalse();
+        browser.press("Remote query");
+        browser.press("Run");
+        browser.awaitText("This key has no access");
+    }
+
+    @Test
+    @Order(5)
+    void a_peer_shows_its_own_page_and_log(ConsoleBrowser browser) {
+        browser.open(device, "/mesh");
+        browser.click(".node.self a");
+        browser.awaitText("_id.shop == 'north'");
+        browser.find(".device-degradations");
+        browser.press("Logs");
+        browser.find(".log-line");
+        browser.press("Remote query");
+        browser.press("Run");
+        browser.find(".device-result td");
+    }
+
+    @Test
+    @Order(6)
+    void an_offline_device_shows_its_last_report_whatever_it_holds(ConsoleBrowser browser) throws IOException {
+        device.process().close();
+        browser.open(server, page);
+        browser.awaitText("Offline");
+        browser.awaitText("Reported");
+        assertThat(browser.text()).contains("SELECT * FROM `orders`", "_id.shop == 'north'");
+
+        server.execute(
+                "UPDATE __small_peer_info SET recent_errors = [{'message': :text}, 7], local_subscriptions = 'none'",
+                "{\"text\": " + json("failed: " + HOSTILE) + "}");
+        browser.awaitText("failed: " + HOSTILE);
+        browser.press("Logs");
+        browser.press("Request the log");
+        browser.awaitText("The device sends it when it next connects.");
+        browser.find(".log-line");
+
+        replaceLog("{\"level\": \"ERROR\", \"message\": \"rotated\"}\n", "torn: " + HOSTILE + "\n");
+        browser.awaitText("torn: " + HOSTILE);
+        assertThat(browser.find(".log-line.error").getText()).contains("rotated");
+
+        server.process().close();
+        browser.find(".banner");
+        assertThat(browser.findAll(".log-line"))
+                .as("the page keeps what it has")
+                .isNotEmpty();
+    }
+
+    /** Stores an archive as a device uploads it, with one gzip member for each log file. */
+    private static void replaceLog(String... files) throws IOException {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        for (String file : files) {
+            try (GZIPOutputStream member = new GZIPOutputStream(archive)) {
+                member.write(file.getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        String token = server.send(server.request("api/v5/attachments/upload")
+                        .header("Content-Type", "application/octet-stream")
+                        .POST(BodyPublishers.ofByteArray(archive.toByteArray())))
+                .body();
+        server.execute(
+                "UPDATE __small_peer_info SET log_requests.device_logs.logs = :token",
+                "{\"token\": " + token.replace("}", ", \"metadata\": {}}") + "}");
+    }
+}

@@ -1,0 +1,189 @@
+package io.ibid.acceptance.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.stream.ServerAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.openqa.selenium.Keys;
+import org.openqa.selenium.interactions.Actions;
+
+/** The graph and its lists, on a real server with devices that run in this JVM. */
+@InBrowser
+class ConsoleMeshTest {
+    /** A device's name has at most 24 bytes. */
+    private static final String HOSTILE_NAME = "<img src=x onerror=a()>\"";
+
+    private static int databases;
+
+    private final List<OpenDatabase> devices = new ArrayList<>();
+    private String databaseId;
+    private Site site;
+
+    @BeforeEach
+    void createDatabase(Site shared) {
+        databaseId = "mesh" + ++databases;
+        site = shared.createDatabase(databaseId);
+    }
+
+    @AfterEach
+    void closeDevices() {
+        devices.forEach(OpenDatabase::close);
+    }
+
+    private OpenDatabase connect(String name) {
+        OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, databaseId));
+        devices.add(device);
+        String url = site.url().toString();
+        device.mesh().introduce(Device.described(name, "{}"));
+        device.subscribe("SELECT * FROM cars", Value.Struct.EMPTY);
+        device.sync().logins().use(ServerAddress.parse(url), Logins.DEVELOPMENT, "any");
+        device.sync().start(List.of(), List.of(url));
+        return device;
+    }
+
+    private static String card(OpenDatabase device) {
+        return "[data-peer='" + device.peerKey() + "']";
+    }
+
+    private static Object placeOf(ConsoleBrowser browser, OpenDatabase device) {
+        return browser.script("return arguments[0].parentElement.style.cssText", browser.find(card(device)));
+    }
+
+    @Test
+    void devices_appear_keep_their_places_and_can_be_found(ConsoleBrowser browser) {
+        browser.open(site, "/mesh");
+        browser.awaitText("No device has connected yet");
+        browser.assertAccessible();
+
+        OpenDatabase till = connect("till");
+        browser.awaitText("till");
+        Object place = placeOf(browser, till);
+        connect(HOSTILE_NAME);
+        browser.awaitText(HOSTILE_NAME);
+        assertThat(placeOf(browser, till)).isEqualTo(place);
+        assertThat(browser.find(".legend").getText()).contains("WebSocket");
+        assertThat(browser.findAll(".link.up")).hasSize(2);
+        browser.screenshot("mesh");
+
+        int width = browser.find(card(till)).getRect().width;
+        browser.press("Zoom out");
+        assertThat(((Number) browser.script(
+                                "return arguments[0].getBoundingClientRect().width", browser.find(card(till))))
+                        .intValue())
+                .isLessThan(width);
+        new Actions(browser.driver())
+                .dragAndDropBy(browser.find(card(till)), 30, 20)
+                .perform();
+        assertThat(placeOf(browser, till)).isNotEqualTo(place);
+        assertThat(browser.fragment()).as("dragging is no click").isEqualTo("#/mesh");
+
+        browser.fill("Find a device", "TIL");
+        browser.awaitText("1 of 3 match");
+        assertThat(browser.findAll(".node.dimmed")).hasSize(2);
+        browser.assertAccessible();
+        browser.press("Devices");
+        assertThat(browser.fragment()).isEqualTo("#/mesh?q=TIL&as=devices");
+        assertThat(browser.findAll("tbody tr")).hasSize(1);
+        browser.assertAccessible();
+        browser.find("tbody a").sendKeys(Keys.ENTER);
+        browser.awaitText("Subscriptions");
+        assertThat(browser.fragment()).isEqualTo("#/mesh/" + till.peerKey());
+    }
+
+    @Test
+    void only_measured_traffic_moves_and_an_offline_device_falls_behind(ConsoleBrowser browser) {
+        OpenDatabase till = connect("till");
+        browser.open(site, "/mesh");
+        browser.awaitText("1 of 1 device online");
+
+        assertThat(animationsDuringTraffic(browser)).isPositive();
+        browser.driver()
+                .executeCdpCommand(
+                        "Emulation.setEmulatedMedia",
+                        Map.of("features", List.of(Map.of("name", "prefers-reduced-motion", "value", "reduce"))));
+        assertThat(animationsDuringTraffic(browser)).isZero();
+        browser.useTheme("light");
+        browser.awaitGone(".flow");
+        assertThat(browser.script("return document.getAnimations().length")).isEqualTo(0L);
+
+        till.close();
+        browser.find(".node.offline");
+        site.execute("INSERT INTO cars DOCUMENTS ({'_id': 'a'}), ({'_id': 'b'})");
+        browser.awaitText("documents behind");
+        browser.resize(390, 800);
+        browser.press("Links");
+        browser.awaitText("Not connected");
+        assertThat(browser.script("return document.documentElement.scrollWidth"))
+                .isEqualTo(390L);
+    }
+
+    private long animationsDuringTraffic(ConsoleBrowser browser) {
+        return browser.await("traffic", () -> {
+            site.execute("INSERT INTO cars DOCUMENTS ({'color': 'blue'})");
+            return (Long) browser.script("return document.querySelector('.flow')?.getAnimations().length");
+        });
+    }
+
+    @Test
+    void only_the_demo_has_the_routes_of_the_demo() {
+        assertThat(site.send(site.request("api/v5/demo")).statusCode()).isEqualTo(404);
+    }
+
+    @Test
+    void a_hidden_page_sends_no_request(ConsoleBrowser browser) {
+        browser.open(site, "/mesh");
+        browser.awaitText("No device has connected yet");
+
+        browser.script("""
+                Object.defineProperty(document, 'hidden', { value: true });
+                document.dispatchEvent(new Event('visibilitychange'));
+                """);
+
+        assertNoPolling(browser);
+    }
+
+    private static void assertNoPolling(ConsoleBrowser browser) {
+        assertThat(browser.script("""
+                let requests = 0;
+                const { fetch } = window;
+                window.fetch = (...args) => (requests++, fetch(...args));
+                await new Promise((resolve) => setTimeout(resolve, 1300));
+                return requests;
+                """)).as("requests").isEqualTo(0L);
+    }
+
+    @Test
+    void the_page_of_the_server_itself_runs_no_write(ConsoleBrowser browser) {
+        site.execute("INSERT INTO spared DOCUMENTS ({'_id': 1})");
+        browser.open(site, "/mesh");
+        browser.press("Inspect this server");
+        browser.press("Remote query");
+
+        browser.fill("A SELECT to run on this device", "DELETE FROM spared WHERE true");
+        browser.press("Run");
+
+        browser.awaitText("Only a SELECT can run here");
+        assertThat(site.execute("SELECT * FROM spared")).hasSize(1);
+    }
+
+    @Test
+    void a_key_that_reads_only_some_documents_is_told_why_it_sees_no_mesh(ConsoleBrowser browser) {
+        Value.Struct created = site.call("POST", "api/v5/keys", """
+                {"name": "shop", "role": "read", "permissions": {"read": {"queriesByCollection": {"cars": ["true"]}}}}""");
+
+        browser.open(new Site(site.process(), site.url(), ((Value.Text) created.get("key")).value()), "/mesh");
+
+        browser.awaitText("This key has no access");
+        assertNoPolling(browser);
+    }
+}

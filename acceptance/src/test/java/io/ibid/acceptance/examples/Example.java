@@ -1,0 +1,114 @@
+package io.ibid.acceptance.examples;
+
+import io.ibid.acceptance.Launched;
+import io.ibid.peer.discovery.InterfaceFilter;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/** An example that runs between pipes, as the launcher starts it. */
+final class Example implements AutoCloseable {
+    private static final int PATIENCE_SECONDS = 40;
+
+    /** The class path is longer than a command may be for some who start it. Examples multicast on loopback only. */
+    static final Map<String, String> ENVIRONMENT =
+            Map.of("CLASSPATH", Launched.CLASS_PATH, InterfaceFilter.VARIABLE, "loopback");
+
+    /** Ended with this JVM, however a run is broken off. */
+    private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();
+
+    static {
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(() -> STARTED.forEach(Process::destroyForcibly), "end-the-examples"));
+    }
+
+    private final Process process;
+    private final OutputStream in;
+    private final Path out;
+    private int heard;
+
+    private Example(Process process, Path out) {
+        this.process = process;
+        this.in = process.getOutputStream();
+        this.out = out;
+    }
+
+    /** What the launcher makes of {@code ./ibid example NAME ARGUMENTS}. It finds the classes by its {@link #ENVIRONMENT}. */
+    static List<String> java(Path examples, String command) {
+        String[] words = command.split(" ");
+        String name = words[2];
+        String type = name.substring(0, 1).toUpperCase(Locale.ROOT) + name.substring(1) + ".java";
+        List<String> java = Launched.java("-Xmx128m", "-XX:+UseSerialGC");
+        java.add(examples.resolve(name).resolve(type).toString());
+        java.addAll(List.of(words).subList(3, words.length));
+        return java;
+    }
+
+    static Example start(Path examples, String command, Path folder) throws IOException {
+        return start(java(examples, command), folder);
+    }
+
+    static Example start(List<String> command, Path folder) throws IOException {
+        Path out = Files.createTempFile(folder, "example-", ".out");
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(out.toFile());
+        builder.environment().putAll(ENVIRONMENT);
+        Process process = builder.start();
+        STARTED.add(process);
+        return new Example(process, out);
+    }
+
+    void type(String line) throws IOException {
+        in.write((line + "\n").getBytes(StandardCharsets.UTF_8));
+        in.flush();
+    }
+
+    void endInput() throws IOException {
+        in.close();
+    }
+
+    /** Waits until it has said this, after what was waited for before. */
+    void says(String text) throws IOException, InterruptedException {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (true) {
+            String said = Files.readString(out);
+            int at = said.indexOf(text, heard);
+            if (at >= 0) {
+                heard = at + text.length();
+                return;
+            }
+            if (System.nanoTime() > end || !process.isAlive()) {
+                throw new AssertionError("it does not say \"" + text + "\", but: " + said);
+            }
+            Thread.sleep(20);
+        }
+    }
+
+    /** All that it has written to stdout and stderr. */
+    String output() throws IOException {
+        return Files.readString(out);
+    }
+
+    /** Its exit code. */
+    int ended() throws IOException, InterruptedException {
+        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            throw new AssertionError("it does not end; it said " + Files.readString(out));
+        }
+        return process.exitValue();
+    }
+
+    @Override
+    public void close() {
+        process.destroyForcibly();
+    }
+}

@@ -1,0 +1,175 @@
+package io.ibid.acceptance.examples;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.acceptance.Launched;
+import java.io.IOException;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Follows the guide: saves the programs of its pages, and runs their commands as processes. Only the ports differ. */
+@Tag("slow")
+@Timeout(300)
+final class GuideTest {
+    private static final Path GUIDE = Path.of("..", "docs", "guide");
+    private static final Pattern PROGRAM = Pattern.compile("```java\n(import [^`]*?public class (\\w+)[^`]*)```");
+    private static final Pattern WORD = Pattern.compile("\"([^\"]*)\"|\\S+");
+
+    private final List<Example> started = new ArrayList<>();
+    private final List<String> lines = new ArrayList<>();
+    private final int serverPort = freePort();
+    private final int webhookPort = freePort();
+
+    @TempDir
+    Path folder;
+
+    GuideTest() throws IOException {}
+
+    @AfterEach
+    void endAll() {
+        started.forEach(Example::close);
+    }
+
+    @Test
+    void two_apps_share_their_notes() throws Exception {
+        read("getting-started.md");
+        run("ibid serve ").says("ready http=");
+        Example ann = run("Notes.java ann");
+        Example bob = run("Notes.java bob");
+        ann.type("buy milk");
+        bob.says("--- 1 notes\n{\"author\":\"ann\",\"text\":\"buy milk\"}");
+        run("ibid dql --url ").says("buy milk");
+        ann.endInput();
+        assertThat(ann.ended()).isZero();
+    }
+
+    @Test
+    void two_peers_with_a_shared_key_find_each_other() throws Exception {
+        read("mesh.md");
+        assertThat(run("ibid keygen ").ended()).isZero();
+        Example till = run("--data ./till ");
+        Example kitchen = run("--data ./kitchen ");
+        till.says("ready");
+        kitchen.says("ready");
+        awaitOutput("ibid status " + adminOptions(), "2 devices");
+    }
+
+    @Test
+    @Tag("long")
+    void notes_and_photos_reach_only_the_own_team() throws Exception {
+        read("logins.md");
+        read("attachments.md");
+        Example webhook = run("Logins.java");
+        run("ibid serve ").says("ready http=");
+        webhook.says("listening");
+        notesStayInTheTeam();
+
+        byte[] photo = new byte[200_000];
+        new Random(1).nextBytes(photo);
+        Files.write(folder.resolve("cat.jpg"), photo);
+        Example ann = run("Photos.java ann");
+        Example bob = run("Photos.java bob");
+        ann.type("dog.jpg");
+        ann.says("dog.jpg");
+        ann.type("cat.jpg");
+        ann.says("The server has the photo");
+        bob.says("Saved album-bob");
+        try (Stream<Path> album = Files.list(folder.resolve("album-bob"))) {
+            assertThat(album.toList())
+                    .singleElement()
+                    .satisfies(file -> assertThat(file).hasBinaryContent(photo));
+        }
+    }
+
+    private void notesStayInTheTeam() throws Exception {
+        try (Example ann = run("TeamNotes.java ann");
+                Example bob = run("TeamNotes.java bob");
+                Example eve = run("TeamNotes.java eve")) {
+            ann.type("buy milk");
+            ann.says("buy milk");
+            awaitOutput(dql("SELECT * FROM notes"), "buy milk");
+            bob.says("buy milk");
+            eve.says("Logged in");
+
+            // The server sends in order, so Eve would have Ann's note no later than this one.
+            output(dql("INSERT INTO notes DOCUMENTS ({'_id': {'team': 'blue'}, 'text': 'for Eve'})"));
+            eve.says("for Eve");
+            assertThat(eve.output()).doesNotContain("buy milk");
+        }
+    }
+
+    private String adminOptions() {
+        return "--url http://127.0.0.1:" + serverPort + " --api-key my-first-api-key";
+    }
+
+    private String dql(String statement) {
+        return "ibid dql " + adminOptions() + " \"" + statement + "\"";
+    }
+
+    /** Repeats the command until it prints the text, or the test times out. */
+    private void awaitOutput(String command, String text) throws Exception {
+        String printed;
+        do {
+            printed = output(command);
+        } while (!printed.contains(text));
+    }
+
+    private String output(String command) throws Exception {
+        Example process = start(command);
+        assertThat(process.ended()).as(process.output()).isZero();
+        return process.output();
+    }
+
+    /** Saves the page's programs, and keeps its lines for {@link #run}. */
+    private void read(String page) throws IOException {
+        String text = Files.readString(GUIDE.resolve(page))
+                .replaceAll("\\b408[01]\\b", String.valueOf(serverPort))
+                .replaceAll("\\b4090\\b", String.valueOf(webhookPort));
+        for (var program : PROGRAM.matcher(text).results().toList()) {
+            Files.writeString(folder.resolve(program.group(2) + ".java"), program.group(1));
+        }
+        lines.addAll(text.lines().toList());
+    }
+
+    /** Starts the first command of the pages that contains the text. */
+    private Example run(String text) throws IOException {
+        return start(lines.stream()
+                .filter(line -> line.matches("(ibid|java) .*") && line.contains(text))
+                .findFirst()
+                .orElseThrow(() -> new AssertionError("the guide has no command with " + text)));
+    }
+
+    private Example start(String line) throws IOException {
+        List<String> command = line.startsWith("ibid ")
+                ? Launched.ibid("-Xmx256m", "-XX:+UseSerialGC")
+                : Launched.java("-Xmx128m", "-XX:+UseSerialGC");
+        // The class path comes from the environment of an example.
+        WORD.matcher(line.replace("-cp \"$(ibid classpath)\"", ""))
+                .results()
+                .skip(1)
+                .forEach(word -> command.add(word.group(1) == null ? word.group() : word.group(1)));
+        if (line.startsWith("ibid serve ")) {
+            command.addAll(List.of("--http", "127.0.0.1:" + serverPort, "--peer", "127.0.0.1:0"));
+        }
+        Example example = Example.start(command, folder);
+        started.add(example);
+        return example;
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0)) {
+            return socket.getLocalPort();
+        }
+    }
+}

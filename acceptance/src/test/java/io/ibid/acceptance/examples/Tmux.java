@@ -1,0 +1,108 @@
+package io.ibid.acceptance.examples;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Real terminals, held by a tmux of our own. */
+final class Tmux implements AutoCloseable {
+    private static final long PATIENCE_S = 40;
+
+    private final Path folder;
+    private final Thread hook = new Thread(this::end, "end-the-terminals");
+
+    Tmux(Path folder) {
+        this.folder = folder;
+        Runtime.getRuntime().addShutdownHook(hook); // its terminals would outlive a run that is broken off
+    }
+
+    private String socket() {
+        return folder.resolve("tmux").toString();
+    }
+
+    /** A terminal in which a program runs. */
+    final class Screen {
+        private final String name;
+
+        private Screen(String name) {
+            this.name = name;
+        }
+
+        /** Types text, and keys by their names: {@code Enter}, {@code Tab}, {@code C-c}. */
+        void press(String text, String... keys) throws IOException, InterruptedException {
+            tmux("send-keys", "-t", name, "-l", text);
+            for (String key : keys) {
+                tmux("send-keys", "-t", name, key);
+            }
+        }
+
+        /** Waits until these are the last lines. */
+        void endsWith(String text) throws IOException, InterruptedException {
+            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
+            String shown = shown();
+            while (!shown.endsWith(text)) {
+                if (System.nanoTime() > end) {
+                    throw new AssertionError("it does not end with \"" + text + "\":\n" + shown);
+                }
+                Thread.sleep(50);
+                shown = shown();
+            }
+        }
+
+        private String shown() throws IOException, InterruptedException {
+            return tmux("capture-pane", "-p", "-t", name).stripTrailing();
+        }
+    }
+
+    /**
+     * Opens a terminal for a command, which finds the environment that the first one was given. A shell outlives its Ctrl-C and
+     * shows its exit code: tmux 3.3 does not always notice the end of a program itself.
+     */
+    Screen open(String name, List<String> command, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of("new-session", "-d", "-s", name, "-x", "80", "-y", "24"));
+        arguments.addAll(List.of("-c", folder.toString(), "--"));
+        arguments.addAll(List.of("sh", "-c", "trap : INT; \"$0\" \"$@\"; echo \"exit code $?\"; exec cat"));
+        arguments.addAll(command);
+        run(arguments, environment);
+        return new Screen(name);
+    }
+
+    private String tmux(String... arguments) throws IOException, InterruptedException {
+        return run(List.of(arguments), Map.of());
+    }
+
+    private String run(List<String> arguments, Map<String, String> environment)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("tmux", "-S", socket(), "-f", "/dev/null"));
+        command.addAll(arguments);
+        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        builder.environment().putAll(environment);
+        Process process = builder.start();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new AssertionError("tmux " + arguments.getFirst() + ": " + said);
+        }
+        return said;
+    }
+
+    private void end() {
+        try {
+            new ProcessBuilder("tmux", "-S", socket(), "kill-server").start().waitFor();
+        } catch (IOException e) {
+            throw new AssertionError("the terminals stay open", e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        Runtime.getRuntime().removeShutdownHook(hook);
+        end();
+    }
+}

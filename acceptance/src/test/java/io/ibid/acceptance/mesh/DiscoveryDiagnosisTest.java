@@ -1,0 +1,77 @@
+package io.ibid.acceptance.mesh;
+
+import static io.ibid.acceptance.mesh.Scene.CARS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.core.threshold.DiagnosisThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.peer.runtime.sync.LanMode;
+import io.ibid.peer.transport.tls.SharedKey;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Peers that search the LAN and hear only strangers. They multicast on loopback. */
+@Tag("slow")
+class DiscoveryDiagnosisTest {
+    private final Tuning.Scope impatient =
+            Tuning.production().with(DiagnosisThreshold.FIRST_SEARCH_MS, 1).install();
+    private final Scene scene = new Scene();
+    private final SharedKey key = Scene.newKey();
+
+    @AfterEach
+    void close() throws Exception {
+        try (impatient) {
+            scene.close();
+        }
+    }
+
+    @Test
+    void strangers_are_reported_by_the_peer_that_is_alone_and_not_by_the_healthy_mesh() {
+        Member till = scene.lanPeer("till", key, "demo", 0);
+        Member kitchen = scene.lanPeer("kitchen", key, "demo", 0);
+        scene.lanPeer("other key", Scene.newKey(), "demo", 0).awaitCauses(Cause.OTHER_KEY);
+        scene.lanPeer("other database", key, "other", 0).awaitCauses(Cause.OTHER_DATABASE);
+        Member bar = scene.lanPeer("bar", key, "demo", 7);
+        assertThat(bar.awaitCauses(Cause.OTHER_SYNC_GROUP).getFirst()).contains("sync group 7", "(0)");
+        till.awaitHealthy(1);
+        kitchen.awaitHealthy(1);
+
+        bar.database.sync().setSyncGroup(0);
+        bar.awaitCauses();
+    }
+
+    @Test
+    @Tag("long")
+    void a_mesh_of_eight_has_no_finding_also_after_one_has_left() {
+        List<Member> peers = IntStream.range(0, 8)
+                .mapToObj(i -> scene.lanPeer("till-" + i, key, "demo", 0))
+                .toList();
+        peers.forEach(peer -> peer.execute("INSERT INTO cars DOCUMENTS ({'colour': 'blue'})"));
+        peers.forEach(peer -> peer.awaitCars(8));
+        peers.forEach(Member::awaitCauses);
+
+        peers.getFirst().database.close();
+        for (Member peer : peers.subList(1, 8)) {
+            Scene.await(() -> peer.database.mesh().graph().others(), others -> others.size() == 6);
+            peer.awaitCauses();
+        }
+    }
+
+    @Test
+    void the_lan_without_an_interface() {
+        scene.lanPeer("till", key, "demo", 0, "no-such-interface").awaitCauses(Cause.DISCOVERY_FAILED);
+    }
+
+    @Test
+    void the_lan_without_a_credential() {
+        Member till = scene.peer("till").subscribe(CARS);
+        till.database.sync().configureLan(LanMode.MDNS, 0);
+        till.database.sync().start(List.of(), List.of());
+        till.awaitCauses(Cause.NO_CREDENTIAL);
+    }
+}

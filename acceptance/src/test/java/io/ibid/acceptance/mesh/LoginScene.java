@@ -1,0 +1,75 @@
+package io.ibid.acceptance.mesh;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.server.auth.WebhookProvider;
+import io.ibid.server.auth.WebhookSigner;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A scene with a running server, whose login webhook is the test. */
+abstract class LoginScene {
+    static final String PROVIDER = "shops";
+
+    final Scene scene = new Scene();
+    Member server;
+    String url;
+
+    @TempDir
+    Path folder;
+
+    private HttpServer webhook;
+
+    /** Returns the body of the webhook's response. Called on the webhook's thread. */
+    abstract String authenticate(String token);
+
+    @BeforeEach
+    void start() throws IOException {
+        webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        webhook.createContext("/", this::respond);
+        webhook.start();
+        WebhookProvider provider = new WebhookProvider(
+                PROVIDER,
+                "http://127.0.0.1:" + webhook.getAddress().getPort(),
+                new WebhookSigner(List.of()),
+                Duration.ofSeconds(20));
+        server = scene.server(folder);
+        url = server.serve(options -> options.providers(List.of(provider)));
+        server.start();
+    }
+
+    private void respond(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            Value.Struct request =
+                    (Value.Struct) Json.parse(exchange.getRequestBody().readAllBytes());
+            String response = authenticate(((Value.Text) request.get("token")).value());
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(response.getBytes(UTF_8));
+        }
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        scene.close();
+        webhook.stop(0);
+    }
+
+    /** Logs in once, as an application does, so that nothing renews the login. */
+    Member logIn(Member device, String token) throws IOException {
+        device.database.sync().logins().login(ServerAddress.parse(url), PROVIDER, token);
+        return device;
+    }
+}

@@ -1,0 +1,192 @@
+package io.ibid.acceptance.mesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.value.Value;
+import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.runtime.sync.LanMode;
+import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.server.Server;
+import io.ibid.server.ServerOptions;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** Real peers and servers in this process, on loopback, for building the situations that a diagnosis must explain. */
+public final class Scene implements AutoCloseable {
+    public static final String KEY = "the-operator-key-of-this-test";
+    public static final String CARS = "SELECT * FROM cars";
+
+    private static final Duration LIMIT = Duration.ofSeconds(25);
+
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+
+    /** One database with its sync. */
+    public final class Member {
+        public final OpenDatabase database;
+
+        private Member(String name, DatabaseOptions options) {
+            database = OpenDatabase.open(options);
+            open.push(database);
+            database.mesh().introduce(Device.described(name, PeerDescription.NO_METADATA));
+            database.sync().setRetryIntervalMs(200);
+        }
+
+        public Member subscribe(String query) {
+            database.subscribe(query, Value.Struct.EMPTY);
+            return this;
+        }
+
+        /** Starts sync with a port of its own, and keeps connections to these addresses. */
+        public Member start(String... addresses) {
+            database.sync().start(List.of("127.0.0.1:0"), List.of(addresses));
+            return this;
+        }
+
+        public String address() {
+            return database.sync().listening().getFirst();
+        }
+
+        /** Opens an HTTP port, and returns its URL. */
+        public String serve(Consumer<ServerOptions> configure) {
+            ServerOptions options = new ServerOptions("127.0.0.1", 0).operatorKey(KEY);
+            configure.accept(options);
+            Server server = Server.start(database, options);
+            open.push(server);
+            return "http://127.0.0.1:" + server.port();
+        }
+
+        public String serve() {
+            return serve(options -> {});
+        }
+
+        public List<Value.Struct> execute(String statement) {
+            try (Execution execution = database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+                return execution.rest().stream().map(row -> row.value()).toList();
+            }
+        }
+
+        public List<Value.Struct> findings() {
+            return execute("SELECT * FROM system:sync_diagnosis");
+        }
+
+        /** Waits until there are findings of exactly these causes, and returns their messages. */
+        public List<String> awaitCauses(Cause... causes) {
+            List<String> codes = Stream.of(causes).map(Cause::code).toList();
+            return texts(
+                    await(
+                            this::findings,
+                            rows -> texts(rows, "cause").stream()
+                                    .distinct()
+                                    .toList()
+                                    .equals(codes)),
+                    "message");
+        }
+
+        /** Waits until it is connected to so many peers, and has no finding. */
+        public void awaitHealthy(int connected) {
+            await(
+                    () -> execute("SELECT * FROM system:sync_peers WHERE status = 'Connected'"),
+                    rows -> rows.size() == connected);
+            awaitCauses();
+        }
+
+        public void awaitCars(int count) {
+            await(() -> execute(CARS), rows -> rows.size() == count);
+        }
+    }
+
+    /** A peer of the database {@code demo}, in memory, without a subscription. */
+    public Member peer(String name) {
+        return peer(name, options -> options);
+    }
+
+    public Member peer(String name, UnaryOperator<DatabaseOptions> change) {
+        return new Member(name, change.apply(DatabaseOptions.peer(null, "demo")));
+    }
+
+    /** A peer that subscribes to cars and searches for others, by multicast on loopback only. */
+    public Member lanPeer(String name, SharedKey key, String databaseId, long syncGroup) {
+        return lanPeer(name, key, databaseId, syncGroup, "loopback");
+    }
+
+    public Member lanPeer(String name, SharedKey key, String databaseId, long syncGroup, String interfaces) {
+        Member peer = peer(
+                        name, options -> DatabaseOptions.peer(null, databaseId).sharing(key))
+                .subscribe(CARS);
+        peer.database.sync().configureLan(LanMode.MDNS, syncGroup);
+        String before = System.setProperty(InterfaceFilter.PROPERTY, interfaces);
+        try {
+            peer.database.sync().start(List.of(), List.of());
+        } finally {
+            if (before == null) {
+                System.clearProperty(InterfaceFilter.PROPERTY);
+            } else {
+                System.setProperty(InterfaceFilter.PROPERTY, before);
+            }
+        }
+        return peer;
+    }
+
+    public Member server(Path folder) {
+        return new Member("server", DatabaseOptions.server(folder.resolve("demo"), "demo"));
+    }
+
+    public static SharedKey newKey() {
+        return SharedKey.parse(SharedKey.generatePem());
+    }
+
+    /** An address on loopback at which nothing listens. */
+    public static String closedPort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return "127.0.0.1:" + socket.getLocalPort();
+        }
+    }
+
+    public static List<String> texts(List<Value.Struct> rows, String field) {
+        return rows.stream()
+                .map(row -> row.get(field) instanceof Value.Text(String text) ? text : "")
+                .toList();
+    }
+
+    public static <T> T await(Supplier<T> read, Predicate<T> isWanted) {
+        long deadlineNs = System.nanoTime() + LIMIT.toNanos();
+        T value = read.get();
+        while (!isWanted.test(value)) {
+            assertThat(deadlineNs - System.nanoTime())
+                    .as("the time left, with %s", value)
+                    .isPositive();
+            try {
+                Thread.sleep(30);
+            } catch (InterruptedException interrupted) {
+                throw new AssertionError(interrupted);
+            }
+            value = read.get();
+        }
+        return value;
+    }
+
+    @Override
+    public void close() throws Exception {
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+}

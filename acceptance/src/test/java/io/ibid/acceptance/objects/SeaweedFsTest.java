@@ -1,0 +1,97 @@
+package io.ibid.acceptance.objects;
+
+import static io.ibid.core.threshold.ObjectThreshold.OBJECT_PART_BYTES;
+import static io.ibid.core.threshold.ObjectThreshold.S3_LIST_KEYS;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.cluster.ClusterKey;
+import io.ibid.cluster.objects.store.S3Bucket;
+import io.ibid.cluster.objects.store.S3Store;
+import io.ibid.cluster.objects.store.SealedFiles;
+import io.ibid.core.threshold.Tuning;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The object store on a real S3 server, which checks the signature of each request. */
+@Tag("slow")
+class SeaweedFsTest {
+    private static SeaweedFs s3;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) throws Exception {
+        s3 = SeaweedFs.start(folder);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        if (s3 != null) {
+            s3.close();
+        }
+    }
+
+    @Test
+    void objectsAreWrittenReadListedInPagesAndDeleted() {
+        Tuning tuning = Tuning.production().with(S3_LIST_KEYS, 2);
+        try (Tuning.Scope scope = tuning.install();
+                S3Store store = s3.open("pages", SeaweedFs.SECRET_KEY)) {
+            List<String> keys = List.of("d/-a_/0", "d/-a_/end", "d/b/c/0", "d/b/c/1", "d/empty");
+            keys.forEach(key -> store.put(key, new byte[key.equals("d/empty") ? 0 : 3]));
+            store.put("dd/other", new byte[1]);
+            assertThat(store.get("d/b/c/1")).hasSize(3);
+            assertThat(store.get("d/empty")).isEmpty();
+            assertThat(store.get("d/absent")).isNull();
+
+            List<String> listed = new ArrayList<>();
+            store.list("d/", key -> {
+                listed.add(key);
+                store.delete(key);
+            });
+            store.delete("d/absent");
+
+            assertThat(listed).containsExactlyInAnyOrderElementsOf(keys);
+            listed.clear();
+            store.list("d/", listed::add);
+            assertThat(listed).isEmpty();
+            assertThat(store.get("dd/other")).hasSize(1);
+            assertThat(tuning.coverage().gaps(S3_LIST_KEYS)).isEmpty();
+        }
+    }
+
+    @Test
+    @Tag("long") // SeaweedFS delays a large write until it is 15 s old
+    void aFileOfSeveralPartsReadsBack() throws IOException {
+        byte[] content = new byte[OBJECT_PART_BYTES.intValue() + 1000];
+        new Random(1).nextBytes(content);
+        try (S3Store store = s3.open("files", SeaweedFs.SECRET_KEY)) {
+            SealedFiles files = new SealedFiles(store, ClusterKey.random());
+            SealedFiles.Output out = files.create("d/large");
+            out.write(content);
+            out.finish();
+
+            assertThat(files.list("d/")).containsExactly("d/large");
+            assertThat(files.open("d/large").readAllBytes()).isEqualTo(content);
+        }
+    }
+
+    @Test
+    void aWrongSecretOrBucketIsAnErrorAndNotAnEmptyStore() {
+        try (S3Store store = s3.open("files", "mistyped")) {
+            assertThatThrownBy(() -> store.get("a"))
+                    .hasMessageContainingAll("s3://ibid/files/", "403 SignatureDoesNotMatch")
+                    .hasMessageNotContaining("mistyped");
+        }
+        S3Bucket absent = S3Bucket.of("s3://absent", SeaweedFs.REGION, s3.endpoint());
+        try (S3Store store = new S3Store(absent, SeaweedFs.ACCESS_KEY, SeaweedFs.SECRET_KEY, null)) {
+            assertThatThrownBy(() -> store.list("d/", key -> {})).hasMessageContaining("NoSuchBucket");
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package io.ibid.acceptance.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.acceptance.TestKafka;
+import io.ibid.acceptance.objects.SeaweedFs;
+import io.ibid.cluster.ClusterKey;
+import io.ibid.cluster.KafkaSettings;
+import io.ibid.cluster.control.Topics;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Joining, checkpoints, attachments and backups, with servers as processes. */
+@Timeout(600)
+@Tag("slow")
+class ObjectStoreTest {
+    private static final String NOTES = "SELECT * FROM notes";
+    private static final String NOTE = "INSERT INTO notes DOCUMENTS ({'text': 'hello'})";
+    private static final Duration LIMIT = Duration.ofMinutes(2);
+
+    private final List<ClusterKey> keys = new ArrayList<>();
+
+    @TempDir
+    private Path folder;
+
+    @AfterEach
+    void deleteTopics() {
+        for (ClusterKey key : keys) {
+            try (Topics topics = new Topics(KafkaSettings.of(TestKafka.bootstrap()), key)) {
+                topics.delete(topics.names().stream()
+                        .filter(topic -> topic.contains(key.clusterId()))
+                        .toList());
+            }
+        }
+    }
+
+    @Test
+    void a_single_server_joins_with_its_attachment_and_another_server_gets_it_from_s3() throws Exception {
+        try (SeaweedFs s3 = SeaweedFs.start(folder);
+                Team team = new Team(folder)) {
+            String attachment;
+            try (OpenDatabase single = OpenDatabase.open(
+                            DatabaseOptions.server(team.data("first").resolve("demo"), "demo"));
+                    HeldContent content = single.attachments().add(new ByteArrayInputStream(content(1)))) {
+                single.execute(NOTE, Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                        .close();
+                attachment = content.id().toString();
+            }
+
+            String[] cluster = with(newCluster(), s3.serveOptions());
+            team.server("first", cluster).terminate(LIMIT);
+            Child second = team.server("second", cluster);
+
+            assertDownload(second, attachment, 1);
+            team.awaitCount(second, NOTES, 1);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_single_server_joins_through_s3_and_a_new_one_takes_over_from_a_checkpoint() throws Exception {
+        try (SeaweedFs s3 = SeaweedFs.start(folder);
+                Team team = new Team(folder)) {
+            Child single = team.server("first");
+            note(single);
+            String joined = upload(single, 1);
+            single.kill();
+
+            String[] cluster = with(newCluster("--checkpoint-interval=1"), s3.serveOptions());
+            Child first = team.server("first", cluster);
+            String uploaded = upload(first, 2);
+            int notes = 1 + writeUntilTrimmed(first);
+            Child second = team.server("second", cluster);
+            first.kill();
+
+            assertDownload(second, joined, 1);
+            assertDownload(second, uploaded, 2);
+            team.awaitCount(second, NOTES, notes);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_devices_attachment_outlives_its_leader_and_backups_restore_the_cluster() throws Exception {
+        try (Team team = new Team(folder)) {
+            String[] cluster = newCluster("--object-store=" + folder.resolve("objects"));
+            Child first = team.server("first", cluster);
+            team.command(first, "databases", "create", "shop");
+            Child device = team.peer("device", "--connect", first.peerAddress(), "--subscribe", NOTES);
+            String attachment = upload(device, 1);
+            device.http()
+                    .require("INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS ({'photo': {'id': '"
+                            + attachment + "', 'len': 300000, 'metadata': {}}})");
+            assertDownload(first, attachment, 1);
+            device.kill();
+            Child second = team.server("second", cluster);
+            first.kill();
+            assertDownload(second, attachment, 1);
+
+            String online = folder.resolve("online.backup").toString();
+            String offline = folder.resolve("offline.backup").toString();
+            assertThat(team.command(second, "backup", online)).contains("demo at commit", "shop at commit");
+            second.kill();
+            run("check", "--data", team.data("second").toString());
+            run("backup", offline, "--data", team.data("second").toString());
+            run("restore", online, "--data", team.data("alone").toString());
+            run("restore", offline, "--data", team.data("anew").toString());
+
+            String[] anotherCluster = newCluster("--object-store=" + folder.resolve("objects"));
+            for (Child restored : List.of(team.server("alone"), team.server("anew", anotherCluster))) {
+                team.awaitCount(restored, NOTES, 1);
+                assertDownload(restored, attachment, 1);
+                assertThat(team.command(restored, "databases", "list")).contains("shop");
+            }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_server_with_a_taken_id_or_the_wrong_store_is_refused() throws Exception {
+        try (Team team = new Team(folder)) {
+            String[] storeless = newCluster();
+            String[] cluster = with(storeless, List.of("--object-store=" + folder.resolve("objects")));
+            team.server("first", cluster);
+            Child single = team.server("single");
+            note(single);
+            single.kill();
+
+            assertThat(refusal(team.data("single"), cluster)).contains("the cluster already has a database demo");
+            assertThat(refusal(team.data("empty"), storeless)).contains("start this server with --object-store");
+            assertThat(refusal(team.data("empty"), with(storeless, List.of("--object-store=" + folder.resolve("own")))))
+                    .contains("is not this cluster's");
+            team.awaitCount(team.server("single"), NOTES, 1);
+        }
+    }
+
+    private String[] newCluster(String... options) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("key-" + keys.size()), UUID.randomUUID().toString());
+        keys.add(ClusterKey.of(Files.readAllBytes(file)));
+        // A busy machine must not look like a wrong address.
+        Path patient = Files.writeString(folder.resolve("kafka.properties"), "default.api.timeout.ms=120000");
+        return with(
+                options,
+                List.of("--kafka=" + TestKafka.bootstrap(), "--cluster-key=" + file, "--kafka-config=" + patient));
+    }
+
+    private static String[] with(String[] options, List<String> more) {
+        List<String> all = new ArrayList<>(List.of(options));
+        all.addAll(more);
+        return all.toArray(String[]::new);
+    }
+
+    private void run(String... arguments) throws Exception {
+        Child.Ended ended = Child.run(folder, LIMIT, arguments);
+        assertThat(ended.code()).as(ended.err()).isZero();
+    }
+
+    private String refusal(Path data, String[] options) throws Exception {
+        String[] serve = {"serve", "--data=" + data, "--http=127.0.0.1:0", "--peer=127.0.0.1:0"};
+        Child.Ended ended = Child.run(folder, LIMIT, with(serve, List.of(options)));
+        assertThat(ended.code()).as(ended.err()).isEqualTo(1);
+        return ended.err();
+    }
+
+    private static void note(Child server) throws IOException {
+        server.http().require(NOTE);
+    }
+
+    /** Returns the number of notes that it wrote. */
+    private int writeUntilTrimmed(Child server) throws Exception {
+        Instant deadline = Instant.now().plus(LIMIT);
+        TopicPartition log = new TopicPartition(
+                Files.readAllLines(folder.resolve("first-data/demo/ibid_cluster"))
+                        .get(1),
+                0);
+        try (Admin admin = Admin.create(KafkaSettings.of(TestKafka.bootstrap()).admin("test"))) {
+            for (int notes = 1; ; notes++) {
+                note(server);
+                var start = admin.listOffsets(Map.of(log, OffsetSpec.earliest()));
+                if (start.partitionResult(log).get().offset() > 0) {
+                    return notes;
+                }
+                assertThat(Instant.now()).as(server.log()).isBefore(deadline);
+                Thread.sleep(200);
+            }
+        }
+    }
+
+    private static byte[] content(int number) {
+        byte[] content = new byte[300_000];
+        new Random(number).nextBytes(content);
+        return content;
+    }
+
+    private static String upload(Child to, int number) throws Exception {
+        HttpRequest upload = request(to, "upload")
+                .header("Content-Type", "application/octet-stream")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(content(number)))
+                .build();
+        HttpResponse<String> response = Endpoint.client().send(upload, HttpResponse.BodyHandlers.ofString());
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return ((Value.Text) ((Value.Struct) Json.parse(response.body())).get("id")).value();
+    }
+
+    /** Outlasts a failover, and the time until a server has fetched the content from a device. */
+    private static void assertDownload(Child from, String id, int number) throws Exception {
+        Instant deadline = Instant.now().plus(LIMIT);
+        while (true) {
+            var response = Endpoint.client().send(request(from, id).build(), HttpResponse.BodyHandlers.ofByteArray());
+            if (response.statusCode() == 200) {
+                assertThat(response.body()).isEqualTo(content(number));
+                return;
+            }
+            assertThat(Instant.now())
+                    .as("status %d; %s", response.statusCode(), from.log())
+                    .isBefore(deadline);
+            Thread.sleep(100);
+        }
+    }
+
+    private static HttpRequest.Builder request(Child at, String attachment) {
+        return HttpRequest.newBuilder(at.http().uri("/api/v5/attachments/" + attachment))
+                .header("Authorization", "Bearer " + Child.API_KEY);
+    }
+}

@@ -1,0 +1,28 @@
+package io.ibid.acceptance.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Some orders of iteration are salted anew in each JVM, so a run that is repeated within one proves too little. */
+@Tag("slow")
+class ReplayTest {
+    @TempDir
+    private Path folder;
+
+    private List<String> traceHashes() throws Exception {
+        Child.Ended ended = Child.run(folder, Duration.ofMinutes(5), "simulate", "--seeds", "1..20", "--peers", "3");
+        assertThat(ended.code()).as(ended.err()).isZero();
+        return ended.out().lines().filter(line -> line.contains(", trace ")).toList();
+    }
+
+    @Test
+    void twenty_seeds_run_alike_in_two_processes() throws Exception {
+        assertThat(traceHashes()).hasSize(20).isEqualTo(traceHashes());
+    }
+}

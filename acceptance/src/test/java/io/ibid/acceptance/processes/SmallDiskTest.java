@@ -1,0 +1,160 @@
+package io.ibid.acceptance.processes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.value.Value;
+import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.rocksdb.RocksStorage;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A real file system fills up. Once space is freed, writes and sync resume in the same process, and exactly the acknowledged writes exist. */
+@Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("slow")
+class SmallDiskTest {
+    private static final String FAILED = "SELECT * FROM system:sync_diagnosis WHERE cause = 'storage_failed'";
+    private static final String IDS = "SELECT _id FROM things";
+
+    @TempDir
+    private Path folder;
+
+    @Test
+    void a_server_and_a_device_resume() throws Exception {
+        try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 16);
+                Team team = new Team(folder, disk)) {
+            Child server = team.server("server");
+            Child device =
+                    team.peer("device", "--connect", server.peerAddress(), "--subscribe", "SELECT * FROM things");
+            List<String> acknowledged = new ArrayList<>();
+            for (int round = 0; round < 2; round++) {
+                disk.fill(0);
+                for (Child member : List.of(server, device)) {
+                    assertThat(writeUntilRejected(member, member.name() + round, acknowledged))
+                            .contains("the disk is full");
+                    team.awaitCount(member, FAILED, 1);
+                }
+                assertThat(readiness(server)).contains("read-only");
+
+                disk.free();
+                for (Child member : List.of(server, device)) {
+                    team.awaitCount(member, FAILED, 0);
+                    team.awaitCount(member, IDS, acknowledged.size());
+                }
+                assertThat(readiness(server)).contains("\"ready\"");
+            }
+            for (Child member : List.of(server, device)) {
+                member.http().require(insert("last-" + member.name()));
+                acknowledged.add("last-" + member.name());
+            }
+            team.awaitCount(device, IDS, acknowledged.size());
+            server.kill();
+            device.kill();
+            assertThat(team.peer("device").http().require(IDS).items())
+                    .map(row -> ((Value.Text) row.get("_id")).value())
+                    .containsExactlyInAnyOrderElementsOf(acknowledged);
+        }
+    }
+
+    private static String writeUntilRejected(Child member, String prefix, List<String> acknowledged)
+            throws IOException {
+        for (int i = 0; ; i++) {
+            Endpoint.Reply reply = member.http().execute(insert(prefix + "-" + i), Value.Struct.EMPTY);
+            if (reply.status() != 200) {
+                return reply.error();
+            }
+            acknowledged.add(prefix + "-" + i);
+        }
+    }
+
+    private static String insert(String id) {
+        return "INSERT INTO things DOCUMENTS ({'_id': '" + id + "', 'text': '" + "x".repeat(20_000) + "'})";
+    }
+
+    private static String readiness(Child server) throws IOException, InterruptedException {
+        return Endpoint.client()
+                .send(HttpRequest.newBuilder(server.http().uri("/ready")).build(), BodyHandlers.ofString())
+                .body();
+    }
+
+    /** The journal reuses its files, so with a little space left it is RocksDB's flush or compaction that fails. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void the_storage_resumes_after_rocksdb_has_found_the_disk_full(boolean isScratch) throws Exception {
+        try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 128)) {
+            Path directory = disk.root().resolve("store");
+            int written = 0;
+            try (Storage storage =
+                    isScratch ? RocksStorage.scratch(directory) : new RocksStorage(directory, Profile.SMALL)) {
+                while (written < 150) {
+                    put(storage, written++);
+                }
+                disk.fill(3 << 20);
+                String failure = "";
+                while (failure.isEmpty()) {
+                    failure = tryToPut(storage, written);
+                    written += failure.isEmpty() ? 1 : 0;
+                }
+                assertThat(failure).contains("the disk is full");
+
+                disk.free();
+                while (!tryToPut(storage, written).isEmpty()) { // RocksDB looks for space every 5 s
+                    Thread.sleep(100);
+                }
+                for (int more = 0; more < 100; more++) {
+                    put(storage, ++written);
+                }
+                assertHoldsUpTo(storage, written);
+            }
+            if (!isScratch) {
+                try (Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+                    assertHoldsUpTo(storage, written);
+                }
+            }
+        }
+    }
+
+    private static String tryToPut(Storage storage, int number) {
+        try {
+            put(storage, number);
+            return "";
+        } catch (IbidException e) {
+            return e.getMessage();
+        }
+    }
+
+    private static void put(Storage storage, int number) {
+        Batch batch = new Batch();
+        batch.put(key(number), new byte[100_000]);
+        storage.write(batch);
+        storage.sync();
+    }
+
+    /** The keys of all SST files overlap, so that compactions rewrite them. */
+    private static byte[] key(int number) {
+        return ByteBuffer.allocate(5).put((byte) (number % 7)).putInt(number).array();
+    }
+
+    private static void assertHoldsUpTo(Storage storage, int last) {
+        try (Snapshot snapshot = storage.snapshot()) {
+            for (int number = 0; number <= last; number++) {
+                assertThat(snapshot.get(key(number))).as("value %s", number).hasSize(100_000);
+            }
+        }
+    }
+}

@@ -1,5 +1,0 @@
-/**
- * Three brokers and three servers as processes, which are killed and paused under load. {@link io.ibid.cli.failover.Workloads} sends the
- * requests and checks what came of them.
- */
-package io.ibid.cli.failover;
