@@ -98,7 +98,21 @@ class ArchitectureTest {
     private static final TreeMap<String, List<String>> ROOMS = new TreeMap<>();
 
     static {
-        ROOMS.put("sync", List.of("connection", "status", "session", "receive", "send", "context", "progress", "setaside", "subscription", "peer", "wire", "reconcile"));
+        ROOMS.put(
+                "sync",
+                List.of(
+                        "connection",
+                        "status",
+                        "session",
+                        "receive",
+                        "send",
+                        "context",
+                        "progress",
+                        "setaside",
+                        "subscription",
+                        "peer",
+                        "wire",
+                        "reconcile"));
         ROOMS.put("store", List.of("check", "decision", "change", "read", "image", "record"));
         ROOMS.put(
                 "query",

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.sync.SyncEngine;
-import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.simulation.machine.SimulatedPeer;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Release;

@@ -3,8 +3,8 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.LinkProfile;
-import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;

@@ -1,7 +1,7 @@
 package io.ibid.simulation;
 
-import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;

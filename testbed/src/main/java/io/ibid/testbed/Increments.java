@@ -1,8 +1,8 @@
 package io.ibid.testbed;
 
-import io.ibid.testbed.Reply.Outcome;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testbed.Reply.Outcome;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

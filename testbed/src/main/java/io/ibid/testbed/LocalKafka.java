@@ -1,6 +1,5 @@
 package io.ibid.testbed;
 
-import java.util.Map;
 import io.ibid.peer.runtime.folder.FileTree;
 import java.io.File;
 import java.io.IOException;
@@ -10,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
@@ -107,7 +107,13 @@ public final class LocalKafka implements AutoCloseable {
     /** Names what keeps the brokers from surviving the loss of one: partitions with a replica that is not in sync, or an error. */
     public List<String> underReplicatedPartitions() {
         // Kafka's own timeouts would wait for a paused broker for half a minute.
-        Map<String, Object> settings = Map.of("bootstrap.servers", bootstrap(), "request.timeout.ms", "5000", "socket.connection.setup.timeout.ms", "3000");
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers",
+                bootstrap(),
+                "request.timeout.ms",
+                "5000",
+                "socket.connection.setup.timeout.ms",
+                "3000");
         try (Admin admin = Admin.create(settings)) {
             Set<String> topics = admin.listTopics(new ListTopicsOptions().listInternal(true))
                     .names()

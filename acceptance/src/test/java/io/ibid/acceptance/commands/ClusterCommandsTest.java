@@ -1,14 +1,14 @@
 package io.ibid.acceptance.commands;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ibid.acceptance.TestKafka;
 import io.ibid.cli.Main;
 import io.ibid.cli.admin.ClusterStatus;
-import static org.assertj.core.api.Assertions.assertThat;
-
-import io.ibid.testbed.IbidProcess;
-import io.ibid.testbed.LocalCluster;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testbed.IbidProcess;
+import io.ibid.testbed.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

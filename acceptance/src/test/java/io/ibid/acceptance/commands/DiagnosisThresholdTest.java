@@ -1,6 +1,5 @@
 package io.ibid.acceptance.commands;
 
-import io.ibid.cli.Main;
 import static io.ibid.acceptance.mesh.Scene.CARS;
 import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_PATIENCE_MS;
 import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_TIMEOUT_MS;
@@ -13,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.mesh.Scene;
 import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.cli.Main;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.DiagnosisThreshold;

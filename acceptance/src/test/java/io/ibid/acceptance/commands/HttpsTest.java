@@ -1,10 +1,10 @@
 package io.ibid.acceptance.commands;
 
-import io.ibid.acceptance.Programs;
-import io.ibid.cli.Main;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.acceptance.Programs;
+import io.ibid.cli.Main;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;

@@ -1,8 +1,8 @@
 package io.ibid.acceptance.commands;
 
-import io.ibid.acceptance.Launched;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.acceptance.Launched;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;

@@ -1,11 +1,11 @@
 package io.ibid.acceptance.commands;
 
-import io.ibid.cli.Main;
 import static io.ibid.acceptance.mesh.Scene.CARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.mesh.Scene;
 import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.cli.Main;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.IOException;

@@ -1,9 +1,9 @@
 package io.ibid.acceptance.commands;
 
-import io.ibid.acceptance.Launched;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.ibid.acceptance.Launched;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

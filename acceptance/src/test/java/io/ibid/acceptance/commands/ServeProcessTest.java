@@ -1,9 +1,9 @@
 package io.ibid.acceptance.commands;
 
-import io.ibid.acceptance.Launched;
-import io.ibid.cli.Main;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.acceptance.Launched;
+import io.ibid.cli.Main;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

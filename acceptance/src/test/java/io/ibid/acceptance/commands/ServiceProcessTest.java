@@ -1,9 +1,9 @@
 package io.ibid.acceptance.commands;
 
-import io.ibid.acceptance.Launched;
-import io.ibid.cli.Main;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.acceptance.Launched;
+import io.ibid.cli.Main;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.PrintWriter;

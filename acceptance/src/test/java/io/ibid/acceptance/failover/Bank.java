@@ -2,11 +2,11 @@ package io.ibid.acceptance.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.Value;
 import io.ibid.testbed.Fields;
 import io.ibid.testbed.IbidProcess;
 import io.ibid.testbed.LocalCluster;
 import io.ibid.testbed.Reply;
-import io.ibid.core.value.Value;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;

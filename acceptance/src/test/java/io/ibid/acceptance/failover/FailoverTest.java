@@ -4,6 +4,8 @@ import static io.ibid.testbed.LocalCluster.MAIN_DATABASE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.processes.Child;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.testbed.Broker;
 import io.ibid.testbed.ChildProcess;
 import io.ibid.testbed.Fields;
@@ -11,8 +13,6 @@ import io.ibid.testbed.IbidProcess;
 import io.ibid.testbed.LocalCluster;
 import io.ibid.testbed.LocalKafka;
 import io.ibid.testbed.Reply;
-import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.folder.FileTree;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,10 +2,10 @@ package io.ibid.acceptance.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.testbed.Fields;
-import io.ibid.testbed.LocalCluster;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testbed.Fields;
+import io.ibid.testbed.LocalCluster;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

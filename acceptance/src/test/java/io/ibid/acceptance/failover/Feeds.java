@@ -2,8 +2,8 @@ package io.ibid.acceptance.failover;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ibid.cluster.KafkaSettings;
-import io.ibid.testbed.LocalCluster;
 import io.ibid.core.value.Value;
+import io.ibid.testbed.LocalCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

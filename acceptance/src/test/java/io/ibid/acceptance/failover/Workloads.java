@@ -2,13 +2,13 @@ package io.ibid.acceptance.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.value.Value;
 import io.ibid.testbed.Clients;
 import io.ibid.testbed.IbidProcess;
 import io.ibid.testbed.Increments;
 import io.ibid.testbed.LocalCluster;
 import io.ibid.testbed.Reply;
 import io.ibid.testbed.Reply.Outcome;
-import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

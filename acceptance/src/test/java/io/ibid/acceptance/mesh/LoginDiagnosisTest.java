@@ -3,8 +3,8 @@ package io.ibid.acceptance.mesh;
 import static io.ibid.acceptance.mesh.Scene.CARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.cli.client.ApiClient;
 import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.cli.client.ApiClient;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.diagnosis.Cause;
 import io.ibid.peer.runtime.folder.DatabaseOptions;

@@ -3,13 +3,13 @@ package io.ibid.acceptance.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.ibid.bench.links.Shape;
 import io.ibid.acceptance.processes.ShopModel.Deletion;
 import io.ibid.acceptance.processes.ShopModel.OrderId;
 import io.ibid.acceptance.processes.ShopModel.Payment;
 import io.ibid.acceptance.processes.ShopModel.Photo;
 import io.ibid.acceptance.processes.ShopModel.Write;
 import io.ibid.acceptance.processes.ShopStaff.Rights;
+import io.ibid.bench.links.Shape;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

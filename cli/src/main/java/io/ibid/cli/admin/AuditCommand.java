@@ -1,7 +1,7 @@
 package io.ibid.cli.admin;
 
-import io.ibid.cli.options.ServerChoice;
 import io.ibid.cli.client.ApiClient;
+import io.ibid.cli.options.ServerChoice;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Json;

@@ -1,8 +1,8 @@
 package io.ibid.cli.admin;
 
+import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.options.ServerChoice;
-import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;

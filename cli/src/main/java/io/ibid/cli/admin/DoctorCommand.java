@@ -1,7 +1,5 @@
 package io.ibid.cli.admin;
 
-import io.ibid.cli.options.FormatOption;
-import io.ibid.cli.options.ServerChoice;
 import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_PATIENCE_MS;
 import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_TIMEOUT_MS;
 
@@ -9,6 +7,8 @@ import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.mesh.Findings;
+import io.ibid.cli.options.FormatOption;
+import io.ibid.cli.options.ServerChoice;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Count;

@@ -1,7 +1,5 @@
 package io.ibid.cli.admin;
 
-import io.ibid.cli.options.FormatOption;
-import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.client.Names;
@@ -9,6 +7,8 @@ import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.mesh.Findings;
 import io.ibid.cli.mesh.MeshDrawing;
 import io.ibid.cli.mesh.MeshWatch;
+import io.ibid.cli.options.DatabaseChoice;
+import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.results.Table;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;

@@ -1,10 +1,10 @@
 package io.ibid.cli.admin;
 
-import io.ibid.cli.options.FormatOption;
-import io.ibid.cli.options.DatabaseChoice;
-import io.ibid.cli.data.DqlCommand;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.data.DqlCommand;
+import io.ibid.cli.options.DatabaseChoice;
+import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.results.ResultPrinter;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.query.SubscriptionQuery;

@@ -1,8 +1,8 @@
 package io.ibid.cli.checkout;
 
-import io.ibid.cli.options.FormatOption;
 import io.ibid.bench.Bench;
 import io.ibid.bench.Benchmark;
+import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.terminal.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;

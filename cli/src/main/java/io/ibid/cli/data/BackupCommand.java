@@ -1,9 +1,9 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.options.ServerChoice;
-import io.ibid.cli.options.DataFolder;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.BackupDownload;
+import io.ibid.cli.options.DataFolder;
+import io.ibid.cli.options.ServerChoice;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.FileErrors;

@@ -1,7 +1,7 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.options.DataFolder;
+import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Printable;

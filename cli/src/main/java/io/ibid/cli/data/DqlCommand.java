@@ -1,9 +1,9 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.options.FormatOption;
-import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.options.DatabaseChoice;
+import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.results.ResultPrinter;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Json;

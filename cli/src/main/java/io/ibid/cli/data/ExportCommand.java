@@ -1,8 +1,8 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.client.Cancellation;
 import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.transfer.ExportFormat;
 import io.ibid.cli.transfer.Exporter;

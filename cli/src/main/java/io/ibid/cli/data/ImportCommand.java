@@ -1,7 +1,7 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.client.Cancellation;
+import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.transfer.Feedback;
 import io.ibid.cli.transfer.ImportOptions;

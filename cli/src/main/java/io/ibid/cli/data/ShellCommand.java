@@ -1,8 +1,8 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.options.FormatOption;
-import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.client.StatementClient;
+import io.ibid.cli.options.DatabaseChoice;
+import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.shell.Shell;
 import io.ibid.cli.terminal.Console;
 import java.util.concurrent.Callable;

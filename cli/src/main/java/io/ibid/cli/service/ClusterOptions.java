@@ -1,9 +1,9 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.options.Address;
-import io.ibid.cli.options.KafkaConfigFile;
 import static io.ibid.core.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
 
+import io.ibid.cli.options.Address;
+import io.ibid.cli.options.KafkaConfigFile;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.FileErrors;
 import io.ibid.cli.terminal.Installation;

@@ -1,9 +1,9 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.options.Address;
 import io.ibid.cli.admin.SubscriptionsCommand;
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.config.SubscriptionQuery;
+import io.ibid.cli.options.Address;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;

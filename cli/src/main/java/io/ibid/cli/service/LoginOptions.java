@@ -1,10 +1,10 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.options.PermissionsFile;
 import static io.ibid.core.threshold.LoginThreshold.PROVIDER_TIMEOUT_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 
 import io.ibid.cli.config.Secret;
+import io.ibid.cli.options.PermissionsFile;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.ServerOptions;

@@ -1,7 +1,7 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.options.Address;
 import io.ibid.cli.config.Secret;
+import io.ibid.cli.options.Address;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;

@@ -1,9 +1,9 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.options.TrafficOptions;
+import io.ibid.cli.config.Secret;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.options.DataFolder;
-import io.ibid.cli.config.Secret;
+import io.ibid.cli.options.TrafficOptions;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.FileErrors;
 import io.ibid.cli.terminal.Installation;

@@ -1,9 +1,9 @@
 package io.ibid.cli.checkout;
 
-import io.ibid.cli.Main;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.cli.Main;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.simulation.Worlds;
 import java.io.PrintWriter;

@@ -1,8 +1,8 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.Main;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.cli.Main;
 import io.ibid.peer.transport.tls.SharedKey;
 import java.io.IOException;
 import java.io.PrintWriter;

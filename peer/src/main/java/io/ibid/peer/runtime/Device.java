@@ -1,9 +1,9 @@
 package io.ibid.peer.runtime;
 
-import io.ibid.peer.Release;
 import static io.ibid.core.threshold.SdkThreshold.DEVICE_NAME_BYTES;
 
 import io.ibid.core.mesh.PeerDescription;
+import io.ibid.peer.Release;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

@@ -1,6 +1,5 @@
 package io.ibid.peer.runtime;
 
-import io.ibid.peer.Release;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.data.Source;
@@ -9,6 +8,7 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Value;
+import io.ibid.peer.Release;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

@@ -1,16 +1,16 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.stream.MessagePipe;
-import io.ibid.peer.transport.link.SocketWire;
-import io.ibid.peer.transport.link.OpenLinks;
-import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.peer.transport.link.Rejections;
-import io.ibid.peer.transport.stream.PeerAddress;
-import io.ibid.peer.transport.link.PeerAuthenticator;
 import static io.ibid.core.threshold.TransportThreshold.PENDING_HANDSHAKES;
 
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.transport.link.OpenLinks;
+import io.ibid.peer.transport.link.PeerAuthenticator;
+import io.ibid.peer.transport.link.Rejections;
+import io.ibid.peer.transport.link.SocketWire;
+import io.ibid.peer.transport.stream.MessagePipe;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,7 +1,7 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -1,11 +1,5 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.login.Logins;
-import io.ibid.peer.transport.login.Login;
-import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.peer.transport.stream.PeerAddress;
-import io.ibid.peer.transport.stream.ServerAddress;
-import io.ibid.peer.transport.tls.SharedKey;
 import static io.ibid.core.threshold.SyncThreshold.DIAL_SHORT_BACKOFF_MS;
 import static io.ibid.core.threshold.SyncThreshold.HANDSHAKE_TIMEOUT_MS;
 import static io.ibid.core.threshold.SyncThreshold.KEEPALIVE_INTERVAL_MS;
@@ -19,6 +13,12 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.transport.login.Login;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

@@ -1,13 +1,13 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.tls.CertificateAuthority;
-import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

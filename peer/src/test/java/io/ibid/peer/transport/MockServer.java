@@ -1,8 +1,8 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.stream.NetworkErrors;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ibid.peer.transport.stream.NetworkErrors;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

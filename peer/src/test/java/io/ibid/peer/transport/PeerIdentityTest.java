@@ -1,10 +1,5 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.tls.CertificateAuthority;
-import io.ibid.peer.transport.login.Logins;
-import io.ibid.peer.transport.login.Login;
-import io.ibid.peer.transport.login.LoginRejectedException;
-import io.ibid.peer.transport.tls.SharedKey;
 import static io.ibid.core.threshold.SyncThreshold.DIAL_SHORT_BACKOFF_MS;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 import static io.ibid.peer.transport.MockIdentityService.HOUR_MS;
@@ -23,6 +18,11 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.transport.login.Login;
+import io.ibid.peer.transport.login.LoginRejectedException;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,10 +1,5 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.tls.CertificateAuthority;
-import io.ibid.peer.transport.tls.PublicPoint;
-import io.ibid.peer.transport.tls.TunnelTls;
-import io.ibid.peer.transport.tls.Identity;
-import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.ChannelLink;
@@ -26,6 +21,11 @@ import io.ibid.core.route.Tunnels;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.Identity;
+import io.ibid.peer.transport.tls.PublicPoint;
+import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.peer.transport.tls.TunnelTls;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.interfaces.ECPublicKey;

@@ -1,9 +1,5 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.tls.CertificateAuthority;
-import io.ibid.peer.transport.tls.PeerCredential;
-import io.ibid.peer.transport.tls.Identity;
-import io.ibid.peer.transport.tls.SharedKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;
@@ -14,6 +10,10 @@ import io.ibid.core.remote.RemoteResponse;
 import io.ibid.core.route.Tunnel;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.Identity;
+import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.tls.SharedKey;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

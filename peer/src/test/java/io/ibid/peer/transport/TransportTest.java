@@ -1,7 +1,5 @@
 package io.ibid.peer.transport;
 
-import io.ibid.peer.transport.login.Logins;
-import io.ibid.peer.transport.stream.PeerAddress;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +12,8 @@ import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

@@ -1,8 +1,8 @@
 package io.ibid.server.auth;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.Release;
+import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
 

@@ -1,8 +1,8 @@
 package io.ibid.simulation.machine;
 
 import io.ibid.core.store.Writer;
-import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package io.ibid.simulation.machine;
 
-import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 
 /** The release that a simulated peer passes for. It runs today's code, without the capabilities that the release does not know. */

@@ -2,9 +2,9 @@ package io.ibid.simulation.oracle;
 
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.session.Interceptor;
-import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.simulation.machine.SimulatedPeer;

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.connection;
 
-import io.ibid.core.sync.session.CommitDispatcher;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.channel.SideChannel;
@@ -12,15 +11,16 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.sync.progress.PeerProgress;
+import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.receive.ReceiverRegistry;
 import io.ibid.core.sync.send.Sender;
+import io.ibid.core.sync.session.CommitDispatcher;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.session.SessionHost;
-import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.wire.FaultCode;

@@ -1,9 +1,9 @@
 package io.ibid.core.sync.context;
 
-import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemHash;
+import io.ibid.core.sync.subscription.Selection;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;

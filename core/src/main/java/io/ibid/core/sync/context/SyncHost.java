@@ -1,10 +1,5 @@
 package io.ibid.core.sync.context;
 
-import io.ibid.core.sync.progress.StoreIdRenewal;
-import io.ibid.core.sync.subscription.ShortlistQuota;
-import io.ibid.core.sync.progress.ProgressiveSync;
-import io.ibid.core.sync.subscription.QueryCache;
-import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.env.Env;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.relay.VersionVerifier;
@@ -12,13 +7,18 @@ import io.ibid.core.store.Writer;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.peer.TombstoneTtl;
+import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.progress.MisdatedDocuments;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.progress.PeerRegistry;
-import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.progress.ProgressiveSync;
+import io.ibid.core.sync.progress.StoreIdRenewal;
+import io.ibid.core.sync.subscription.QueryCache;
 import io.ibid.core.sync.subscription.RoutingFields;
+import io.ibid.core.sync.subscription.ShortlistQuota;
 import io.ibid.core.sync.subscription.Subscriptions;
-import io.ibid.core.sync.peer.TombstoneTtl;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 

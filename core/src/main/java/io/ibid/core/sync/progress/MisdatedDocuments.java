@@ -1,6 +1,5 @@
 package io.ibid.core.sync.progress;
 
-import io.ibid.core.sync.setaside.SetAsideList;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.CoalescingTimer;
@@ -13,6 +12,7 @@ import io.ibid.core.store.decision.RedatingDecision;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.setaside.SetAsideList;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.SetAsideReason;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.ibid.core.sync.progress;
 
-import io.ibid.core.sync.setaside.SetAside;
-import io.ibid.core.sync.peer.Recipient;
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.Recipient;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.setaside.SetAside;
 import java.util.List;
 import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,5 @@
 package io.ibid.core.sync.progress;
 
-import io.ibid.core.sync.setaside.SetAside;
-import io.ibid.core.sync.setaside.SetAsideIndex;
-import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.setaside.SetAsideList;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
@@ -19,6 +15,10 @@ import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.setaside.SetAside;
+import io.ibid.core.sync.setaside.SetAsideIndex;
+import io.ibid.core.sync.setaside.SetAsideList;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;

@@ -1,11 +1,11 @@
 package io.ibid.core.sync.progress;
 
-import io.ibid.core.sync.setaside.SetAsideList;
-import io.ibid.core.sync.setaside.SetAsideIndex;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.setaside.SetAsideIndex;
+import io.ibid.core.sync.setaside.SetAsideList;
 import java.util.List;
 
 /**

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.progress;
 
-import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.progress;
 
-import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,15 +1,15 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.RecordScan;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
-import io.ibid.core.error.CheckedPhase;
-import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;

@@ -1,10 +1,10 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.sync.subscription.QueryKey;
-import io.ibid.core.sync.progress.ResumeToken;
-import io.ibid.core.sync.subscription.QueryTable;
 import io.ibid.core.sync.context.SyncConfig;
+import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.sync.subscription.QueryKey;
+import io.ibid.core.sync.subscription.QueryTable;
 import io.ibid.core.sync.wire.Message;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,9 +2,9 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Decided;
-import io.ibid.core.sync.subscription.QueryKey;
-import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.progress.ProgressiveSync;
+import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;
 import java.util.Collections;
 import java.util.List;

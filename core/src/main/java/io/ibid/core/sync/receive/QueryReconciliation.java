@@ -1,17 +1,17 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.relay.Handover;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.reconcile.ItemSet;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.Reconciliation;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.sync.subscription.Selection;
-import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.ReconStep;

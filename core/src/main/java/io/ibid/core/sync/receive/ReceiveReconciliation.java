@@ -2,9 +2,9 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.subscription.Selection;
-import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.ReconStep;

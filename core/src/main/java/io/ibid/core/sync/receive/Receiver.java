@@ -1,18 +1,18 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.progress.EvictionPosition;
-import io.ibid.core.sync.subscription.QueryKey;
-import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.progress.ResumeToken;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.context.SyncHost;
+import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.progress.EvictionPosition;
+import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;

@@ -1,10 +1,10 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Need;
 import io.ibid.core.sync.progress.ResumeToken;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;

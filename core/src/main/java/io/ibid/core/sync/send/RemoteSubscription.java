@@ -1,9 +1,9 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;

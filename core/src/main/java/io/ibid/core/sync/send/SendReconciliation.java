@@ -2,6 +2,7 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.error.Ablation;
+import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
@@ -9,7 +10,6 @@ import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemSet;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.Reconciliation;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;

@@ -1,6 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.error.Ablation;
+import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
@@ -10,12 +11,11 @@ import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
-import io.ibid.core.sync.peer.Access;
-import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SessionKey;
 import io.ibid.core.sync.context.SyncHost;
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;

@@ -2,9 +2,9 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.receive.ReceiverRegistry;
-import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.wire.FaultCode;
 import java.util.List;
 

@@ -1,9 +1,9 @@
 package io.ibid.core.sync.setaside;
 
-import io.ibid.core.sync.progress.PeerRegistry;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.progress.PeerRegistry;
 import io.ibid.core.sync.wire.SetAsideReason;
 import java.util.Collections;
 import java.util.SortedMap;

@@ -2,9 +2,9 @@ package io.ibid.core.sync.status;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.SubscriptionQuery;
-import io.ibid.core.sync.subscription.QueryKey;
-import io.ibid.core.sync.session.Session;
 import io.ibid.core.sync.progress.ProgressiveSync;
+import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,8 +5,8 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.setaside.SetAside;
 import io.ibid.core.sync.session.Session;
+import io.ibid.core.sync.setaside.SetAside;
 import java.util.List;
 
 /**

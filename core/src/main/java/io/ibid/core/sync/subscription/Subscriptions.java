@@ -1,9 +1,9 @@
 package io.ibid.core.sync.subscription;
 
-import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Timers;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.peer.RemotePeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

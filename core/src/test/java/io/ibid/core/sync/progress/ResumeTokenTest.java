@@ -1,9 +1,9 @@
 package io.ibid.core.sync.progress;
 
-import io.ibid.core.sync.subscription.QueryKey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;

@@ -1,7 +1,7 @@
 package io.ibid.peer.transport.link;
 
-import io.ibid.peer.transport.stream.ConnectionException;
 import io.ibid.core.env.ConnectionFailure;
+import io.ibid.peer.transport.stream.ConnectionException;
 
 /** The remote peer sent bytes that are no frame. */
 final class FrameException extends ConnectionException {

@@ -1,10 +1,10 @@
 package io.ibid.peer.transport.link;
 
-import io.ibid.peer.transport.Transport;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.Transport;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -1,14 +1,14 @@
 package io.ibid.peer.transport.link;
 
-import io.ibid.peer.transport.tls.Proof;
-import io.ibid.peer.transport.stream.InflowMeter;
-import io.ibid.peer.transport.tls.Tls;
 import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MAX_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_POOLED_WRITE_MIN_BYTES;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Inflow;
 import io.ibid.core.env.LinkProfile;
+import io.ibid.peer.transport.stream.InflowMeter;
+import io.ibid.peer.transport.tls.Proof;
+import io.ibid.peer.transport.tls.Tls;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.ibid.peer.transport.link;
 
-import io.ibid.peer.transport.stream.MessagePipe;
-import io.ibid.peer.transport.login.WebClient;
-import io.ibid.peer.transport.stream.InflowMeter;
-import io.ibid.peer.transport.stream.ServerAddress;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Inflow;
 import io.ibid.core.env.LinkProfile;
+import io.ibid.peer.transport.login.WebClient;
+import io.ibid.peer.transport.stream.InflowMeter;
+import io.ibid.peer.transport.stream.MessagePipe;
+import io.ibid.peer.transport.stream.ServerAddress;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.WebSocket;

@@ -1,8 +1,8 @@
 package io.ibid.peer.transport.link;
 
-import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.Inflow;
+import io.ibid.peer.transport.stream.MessagePipe;
 
 /** A connection whose messages are frames, and what it knows of who is at the other end. */
 public interface Wire extends MessagePipe {

@@ -1,6 +1,5 @@
 package io.ibid.peer.transport.link;
 
-import io.ibid.peer.transport.stream.NetworkErrors;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FLUSH_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_LINGER_MS;
 import static io.ibid.core.threshold.TransportThreshold.LINK_RECEIVE_QUEUE_BYTES;
@@ -15,6 +14,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.Threshold;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.stream.NetworkErrors;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

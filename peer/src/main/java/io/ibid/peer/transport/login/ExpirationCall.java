@@ -1,9 +1,9 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.peer.transport.stream.ServerAddress;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_HANDLER_MS;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.transport.stream.ServerAddress;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;

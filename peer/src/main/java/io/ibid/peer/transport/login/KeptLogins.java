@@ -1,10 +1,10 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.core.env.Logs;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.tls.PeerCredential;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.CertificateException;

@@ -1,10 +1,5 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.peer.transport.tls.PeerCredential;
-import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.peer.transport.stream.ConnectionException;
-import io.ibid.peer.transport.stream.InflowMeter;
-import io.ibid.peer.transport.stream.ServerAddress;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 
@@ -17,6 +12,11 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.peer.transport.stream.InflowMeter;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.tls.PeerCredential;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpRequest;

@@ -1,10 +1,5 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.peer.transport.tls.PeerCredential;
-import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.peer.transport.stream.ConnectionException;
-import io.ibid.peer.transport.stream.ServerAddress;
-import io.ibid.peer.transport.tls.Identity;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 
 import io.ibid.core.env.ConnectionFailure;
@@ -12,6 +7,11 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.tls.Identity;
+import io.ibid.peer.transport.tls.PeerCredential;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.peer.transport.tls.TrustedCertificates;
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 
+import io.ibid.peer.transport.tls.TrustedCertificates;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

@@ -1,12 +1,12 @@
 package io.ibid.peer.transport.tls;
 
-import io.ibid.peer.transport.stream.NetworkErrors;
-import io.ibid.peer.transport.stream.ConnectionException;
-import io.ibid.peer.transport.stream.InflowMeter;
 import static io.ibid.core.threshold.TransportThreshold.TLS_HANDSHAKE_MS;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.peer.transport.stream.InflowMeter;
+import io.ibid.peer.transport.stream.NetworkErrors;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;

@@ -1,11 +1,11 @@
 package io.ibid.peer.transport.tls;
 
-import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.route.TunnelSecurity;
+import io.ibid.peer.transport.stream.NetworkErrors;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;

@@ -1,14 +1,14 @@
 package io.ibid.peer.transport.login;
 
-import io.ibid.peer.transport.tls.CertificateAuthority;
-import io.ibid.peer.transport.tls.PeerCredential;
-import io.ibid.peer.transport.TestKeys;
-import io.ibid.peer.transport.MockIdentityService;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.peer.runtime.folder.LoginFile;
+import io.ibid.peer.transport.MockIdentityService;
+import io.ibid.peer.transport.TestKeys;
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import io.ibid.peer.transport.tls.PeerCredential;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.ibid.peer.transport.tls;
 
-import io.ibid.peer.transport.TestKeys;
-import io.ibid.peer.transport.MockIdentityService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +8,8 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.MockIdentityService;
+import io.ibid.peer.transport.TestKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

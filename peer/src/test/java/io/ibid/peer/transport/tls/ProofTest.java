@@ -1,13 +1,13 @@
 package io.ibid.peer.transport.tls;
 
-import io.ibid.peer.transport.TestKeys;
-import io.ibid.peer.transport.MockIdentityService;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
+import io.ibid.peer.transport.MockIdentityService;
+import io.ibid.peer.transport.TestKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

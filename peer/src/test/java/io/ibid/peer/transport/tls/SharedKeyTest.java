@@ -1,8 +1,5 @@
 package io.ibid.peer.transport.tls;
 
-import io.ibid.peer.transport.Transport;
-import io.ibid.peer.transport.TestKeys;
-import io.ibid.peer.transport.stream.PeerAddress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,6 +9,9 @@ import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.transport.TestKeys;
+import io.ibid.peer.transport.Transport;
+import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
