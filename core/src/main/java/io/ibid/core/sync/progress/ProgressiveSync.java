@@ -1,7 +1,7 @@
 package io.ibid.core.sync.progress;
 
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.SyncThreshold;

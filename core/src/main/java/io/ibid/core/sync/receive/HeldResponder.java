@@ -1,6 +1,6 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.error.CheckedPhase;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.read.Published;

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.CheckedPhase;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.relay.Handover;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;

@@ -1,6 +1,6 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.error.CheckedPhase;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;

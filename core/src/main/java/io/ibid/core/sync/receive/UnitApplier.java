@@ -1,6 +1,6 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.error.CheckedPhase;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Need;

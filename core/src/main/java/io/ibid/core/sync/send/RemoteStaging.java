@@ -1,7 +1,7 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.CheckedPhase;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.Message;

@@ -1,6 +1,6 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.error.CheckedPhase;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.peer.RemotePeer;

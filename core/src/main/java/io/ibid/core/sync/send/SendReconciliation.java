@@ -1,8 +1,8 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.error.Ablation;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;

@@ -1,6 +1,6 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.error.CheckedPhase;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;

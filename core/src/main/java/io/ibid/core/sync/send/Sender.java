@@ -1,7 +1,7 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.error.Ablation;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Clock;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;

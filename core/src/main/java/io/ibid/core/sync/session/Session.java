@@ -1,6 +1,7 @@
 package io.ibid.core.sync.session;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Link;
@@ -8,7 +9,6 @@ import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.CheckedPhase;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.record.DocumentKey;

@@ -1,6 +1,5 @@
-package io.ibid.core.error;
+package io.ibid.core.env;
 
-import io.ibid.core.env.Logs;
 import org.slf4j.Logger;
 
 /** A phase of a state machine that knows which phases may follow it. Its owner writes {@code phase = phase.transitionTo(NEXT, this)}. */
