@@ -2,11 +2,17 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.store.Undelivered;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.Release;
+import io.ibid.simulation.machine.SimulatedAuthority;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -76,6 +82,49 @@ class EvictionRacesTest extends SessionScene {
         lab.run(5_000);
         assertThat(Lab.field(server, "cars", "own", "seats")).isEqualTo("nothing");
         assertThat(Lab.field(device, "cars", "own", "color")).isEqualTo("red");
+    }
+
+    /** The server signs nothing for a device of an earlier release, which therefore cannot send the stored version. */
+    @Test
+    void a_refused_copy_stays_listed_when_a_read_only_version_of_its_document_arrives() {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        device.release = Release.V0_2_0;
+        server.logIn(Grant.SERVER);
+        device.logIn(new Grant("ann", Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+        Withholding answers = new Withholding(server);
+        lab.start(server, List.of());
+        lab.start(device, List.of(server), CARS);
+        lab.write(server, t -> Lab.insert(t, "cars", "a", "color", "blue"));
+        lab.run(2_000);
+        SyncEngine sync = Lab.process(device).database().sync();
+        sync.stop();
+        lab.write(device, t -> Lab.set(t, "cars", "a", "seats", 4));
+        Permissions readOnly = SimulatedAuthority.permit("cars", "true", "false");
+        device.logIn(new Grant("ann", readOnly, Value.Struct.EMPTY, false, 2, Grant.NEVER));
+        lab.run(100);
+        sync.start();
+        lab.run(2_000);
+        lab.write(device, t -> Lab.evict(t, "cars", "a"));
+        lab.run(2_000);
+
+        // A newer version arrives between the next session's question about the copy and its refusal.
+        sync.stop();
+        answers.hold(message -> message instanceof Message.Ack
+                || (message instanceof Message.Refused refused
+                        && !refused.documents().isEmpty()));
+        sync.start();
+        lab.run(1_000);
+        lab.write(server, t -> Lab.set(t, "cars", "a", "color", "red"));
+        lab.run(1_000);
+        answers.release();
+        lab.run(5_000);
+        assertThat(Lab.field(device, "cars", "a", "color")).isEqualTo("red");
+        try (Published now = Lab.process(device).database().published()) {
+            assertThat(sync.status().undelivered().list(now))
+                    .extracting(Undelivered::reason)
+                    .containsExactly("permissionDenied");
+        }
     }
 
     /** A progressive backfill is applied before the live lane. */

@@ -204,6 +204,17 @@ final class OutgoingSetAside {
         }
     }
 
+    /** Clears a document whose stored version cannot be handed over, unless it is listed for the present user's retained copy. */
+    void clearUnlessRetained(DocumentKey key) {
+        if (list().contains(key)) {
+            try (Published now = host.published()) {
+                if (now.retained().get(key) == null) {
+                    clearSoon(key);
+                }
+            }
+        }
+    }
+
     /** Clears a document that will not be sent: it is gone here, or the remote peer may not receive it. */
     void clearSoon(DocumentKey key) {
         if (list().contains(key)) {

@@ -145,7 +145,7 @@ final class SendStream {
         } else if (offer.signedForm() == null) {
             context.tags().include(record.key().collection()); // so that a wider login sends the document after all
             context.statistics().countUnsigned(record.key());
-            context.setAside().clearSoon(record.key());
+            context.setAside().clearUnlessRetained(record.key());
         }
     }
 
