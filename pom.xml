@@ -21,6 +21,7 @@
   </scm>
 
   <modules>
+    <module>testkit</module>
     <module>core</module>
     <module>peer</module>
     <module>simulation</module>
@@ -40,6 +41,7 @@
 
     <archunit>1.5.0</archunit>
     <assertj>3.27.7</assertj>
+    <awaitility>4.3.0</awaitility>
     <aws-client>0.1.24</aws-client>
     <axe>4.11.1</axe>
     <bouncycastle>1.84</bouncycastle>
@@ -111,6 +113,7 @@
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-testbed</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j}</version></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-jdk-platform-logging</artifactId><version>${slf4j}</version></dependency>
       <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j}</version></dependency>
@@ -140,6 +143,7 @@
       <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify}</version></dependency>
       <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><version>${junit}</version></dependency>
       <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><version>${assertj}</version></dependency>
+      <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility}</version></dependency>
       <!-- Byte Buddy's class files name its annotations, and the compiler warns when they are absent. -->
       <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><version>${spotbugs}</version></dependency>
       <dependency><groupId>org.apache.james</groupId><artifactId>apache-mime4j-core</artifactId><version>${mime4j}</version></dependency>
