@@ -420,6 +420,54 @@ class UndeliveredWorkTest {
         assertThat(Shops.notSynced(stranger)).containsExactly("a/1 permissionDenied");
     }
 
+    /** The neighbour overwrites the text twice, and never reaches the server. */
+    private void neighbourOverwrites() {
+        database().sync().disconnect(server.address());
+        SimulatedPeer neighbour = shops.device(Permissions.ALL, till);
+        sync();
+        for (String text : List.of("draft", "neighbour's")) {
+            lab.write(neighbour, t -> Lab.set(t, PHOTOS, "a/1", "text", text));
+            lab.run(1_000);
+        }
+        Lab.process(neighbour).database().sync().stop();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"eviction", "second eviction", "narrower login", "other user"})
+    void a_change_that_a_neighbour_has_overwritten_is_undelivered_until_the_server_has_it(String hiding) {
+        annIsOffline(Permissions.ALL);
+        lab.write(till, t -> Lab.set(t, PHOTOS, "a/1", "text", "ann's"));
+        if (hiding.equals("second eviction")) {
+            lab.write(till, t -> Lab.evict(t, PHOTOS, "a/1"));
+        }
+        neighbourOverwrites();
+        assertThat(text(till, "a/1")).isEqualTo("neighbour's");
+        assertThat(undelivered()).containsExactly("a/1 change visible waiting ann");
+
+        switch (hiding) {
+            case "narrower login" -> logInOffline("ann", Shops.of("b"));
+            case "other user" -> logInOffline("ben", Shops.of("b"));
+            default -> lab.write(till, t -> Lab.evict(t, PHOTOS, "a/1"));
+        }
+        assertThat(undelivered()).singleElement().asString().startsWith("a/1 change hidden");
+        database().sync().connect(server.address());
+        logIn("ann", Permissions.ALL);
+
+        assertThat(text(server, "a/1")).isEqualTo("neighbour's");
+        assertAllSynced();
+    }
+
+    @Test
+    void a_delivered_change_that_a_neighbour_overwrites_is_not_the_tills_work() {
+        annIsOffline(Permissions.ALL);
+        put("a/1", "ann's");
+        sync();
+        neighbourOverwrites();
+
+        assertThat(text(till, "a/1")).isEqualTo("neighbour's");
+        assertThat(undelivered()).isEmpty();
+    }
+
     @Test
     void a_merge_of_other_devices_changes_is_not_the_tills_work() {
         annIsOffline(Permissions.ALL);

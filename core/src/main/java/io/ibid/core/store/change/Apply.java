@@ -367,7 +367,7 @@ public final class Apply {
                 writer.encode(document),
                 null,
                 document::vv,
-                new ChangeValue(false, supplier, false, signed));
+                new ChangeValue(false, supplier, false, 0, signed));
         relieve();
         touch(key, supplier);
     }
@@ -437,7 +437,7 @@ public final class Apply {
         return new Held(held.record(), document, changed, origin, isSigned ? staged : held.signed());
     }
 
-    private ChangeValue entryOf(Held held) {
+    private ChangeValue entryOf(DocumentKey key, Held held) {
         boolean isMerged = held.origin() == 0
                 && held.record() != null
                 && keepsSignatures()
@@ -446,7 +446,19 @@ public final class Apply {
                 false,
                 held.origin(),
                 isMerged,
+                ownCommit(key, held.record()),
                 signedVersion(held.signed(), held.document().vv()));
+    }
+
+    /** The changes of a retained copy count as written by the commit that merges them. */
+    private long ownCommit(DocumentKey key, @Nullable Record before) {
+        if (!((Change.Unit) change).unit().reception().tracksOwnCommits()) {
+            return 0;
+        }
+        if (before == null) {
+            return retained.toMerge(key) == null ? 0 : commit;
+        }
+        return ChangeValue.of(base, before).lastOwnCommit(before);
     }
 
     private boolean keepsSignatures() {
@@ -490,7 +502,7 @@ public final class Apply {
                     held.document(),
                     null,
                     change.hlc(),
-                    entryOf(held));
+                    entryOf(key, held));
             touch(key, held.origin());
         }
     }

@@ -51,6 +51,11 @@ public interface Reception {
         return false;
     }
 
+    /** Whether the change index keeps the commit of this store's last write of a document. Only a device has to deliver that separately. */
+    default boolean tracksOwnCommits() {
+        return false;
+    }
+
     /** Whether the supplier may learn which version of the document is here. Only asked where it may not change the document. */
     default boolean mayReveal(DocumentKey key) {
         return true;

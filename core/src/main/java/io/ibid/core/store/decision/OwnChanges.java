@@ -61,7 +61,7 @@ public final class OwnChanges {
             return true;
         }
         // Until a restored store's inherited commits are delivered, any event may be one of its former actors.
-        long commit = Math.max(newestOwnCommit(record), inheritedUpTo());
+        long commit = Math.max(newestOwnCommit(record, entry), inheritedUpTo());
         return commit > 0 && !delivery.isSettled(record, commit);
     }
 
@@ -113,7 +113,8 @@ public final class OwnChanges {
             return true;
         }
         Document document = record.document();
-        long newest = document.reapCommit() <= commit ? document.reapCommit() : 0;
+        long own = newestOwnCommit(record, ChangeValue.of(image, record));
+        long newest = Math.max(own <= commit ? own : 0, document.reapCommit() <= commit ? document.reapCommit() : 0);
         Arrivals arrivals = document.arrivals();
         for (int i = 0; i < arrivals.size(); i++) {
             if (arrivals.commit(i) <= commit) {
@@ -123,8 +124,19 @@ public final class OwnChanges {
         return newest > 0 && !delivery.isSettled(record, newest);
     }
 
-    /** The commit of this store's newest event that still has an effect on the document; 0 for none. */
-    private long newestOwnCommit(Record record) {
+    /**
+     * The commit of this store's newest event in the document; 0 for none. An overwritten event counts too, because the remote peer that
+     * has overwritten it may never deliver its change. Seeding an INITIAL document is no such event.
+     */
+    private long newestOwnCommit(Record record, ChangeValue entry) {
+        if (ownEntries(record).isEmpty()) {
+            return 0;
+        }
+        return entry.ownCommit() > 0 ? entry.ownCommit() : newestLiveOwnCommit(record);
+    }
+
+    /** For an entry without that commit, such as one of an earlier release: the document knows it of the events that still have an effect. */
+    private long newestLiveOwnCommit(Record record) {
         Document document = record.document();
         Actor author = author(record.key());
         VersionVector reap = document.reap();

@@ -7,6 +7,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.MalformedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,23 +15,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param origin the number of the store that brought the change, 0 for none
  * @param isMerged whether the document is a merge of versions from several stores, none of which had all of it, and of no local one
+ * @param ownCommit the commit of this store's last write, if remote changes have followed it; otherwise 0. The document itself does not
+ *     record the commit of a write that is overwritten
  * @param signed null unless a server has signed the document
  */
 public record ChangeValue(
         boolean evicted,
         int origin,
         boolean isMerged,
+        long ownCommit,
         @Nullable SignedVersion signed) {
 
     private static final int WRITTEN = 0;
     private static final int EVICTED = 1;
     private static final int MERGED = 2;
 
+    /** Added to the kind if {@link #ownCommit} is stored. */
+    private static final int HAS_OWN_COMMIT = 4;
+
     /** Of a local write. */
     public static final ChangeValue LOCAL = new ChangeValue(false, 0);
 
     public ChangeValue(boolean evicted, int origin) {
-        this(evicted, origin, false, null);
+        this(evicted, origin, false, 0, null);
     }
 
     /** The entry of a stored document. */
@@ -45,10 +52,18 @@ public record ChangeValue(
         return origin != 0 || isMerged;
     }
 
+    /** The commit of this store's last write of the document that has this entry; 0 for none. In doubt it is too high. */
+    public long lastOwnCommit(Record record) {
+        return ownCommit > 0 || isReceived() ? ownCommit : record.commit();
+    }
+
     public byte[] encode() {
         ByteWriter out = new ByteWriter(16)
-                .u8(evicted ? EVICTED : isMerged ? MERGED : WRITTEN)
+                .u8((evicted ? EVICTED : isMerged ? MERGED : WRITTEN) | (ownCommit > 0 ? HAS_OWN_COMMIT : 0))
                 .varint(origin);
+        if (ownCommit > 0) {
+            out.varint(ownCommit);
+        }
         if (signed != null) {
             signed.write(out);
         }
@@ -56,11 +71,16 @@ public record ChangeValue(
     }
 
     public static ChangeValue decode(ByteReader in) {
-        int kind = in.varint(MERGED);
+        int flags = in.varint(MERGED | HAS_OWN_COMMIT);
+        int kind = flags & ~HAS_OWN_COMMIT;
+        if (kind > MERGED) {
+            throw new MalformedException("unknown kind " + kind + " of an entry of the change index");
+        }
         ChangeValue value = new ChangeValue(
                 kind == EVICTED,
                 in.varint(Integer.MAX_VALUE),
                 kind == MERGED,
+                flags == kind ? 0 : in.varint(),
                 in.remaining() == 0 ? null : SignedVersion.read(in));
         in.expectEnd();
         return value;

@@ -77,6 +77,10 @@ public final class Access {
         return isServer ? signer != null && !towardUpstream : keepsSignatures();
     }
 
+    public boolean isDevice() {
+        return !isServer;
+    }
+
     /** Whether this peer is a device with a login. A server signs for itself. */
     public boolean keepsSignatures() {
         return !isServer && !login.authorities().isEmpty();

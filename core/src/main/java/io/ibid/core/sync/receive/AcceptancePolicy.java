@@ -89,6 +89,11 @@ final class AcceptancePolicy implements Reception {
     }
 
     @Override
+    public boolean tracksOwnCommits() {
+        return access.isDevice();
+    }
+
+    @Override
     public boolean mayReveal(DocumentKey key) {
         return access.mayRead(remote, key);
     }
