@@ -57,14 +57,14 @@ public class Service {
     static Ditto ditto(
             @Value("${data:./service}") String folder,
             @Value("${listen:4064}") int port,
-            @Value("${connect:}") String partner)
+            @Value("${connect:}") String remote)
             throws DittoException {
         Ditto ditto = DittoFactory.create(
                 new DittoConfig.Builder("tasks").persistenceDirectory(folder).build());
         ditto.updateTransportConfig(config -> {
             config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port);
-            if (!partner.isEmpty()) {
-                config.connect().addTcpServers(partner);
+            if (!remote.isEmpty()) {
+                config.connect().addTcpServers(remote);
             }
         });
         ditto.sync.registerSubscription("SELECT * FROM tasks");

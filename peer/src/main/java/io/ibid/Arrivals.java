@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Who waits for a commit to arrive at a partner. Thread-safe. */
+/** Who waits for a commit to arrive at a remote peer. Thread-safe. */
 final class Arrivals {
     private static final long LOOK_MS = 50;
 
@@ -59,9 +59,9 @@ final class Arrivals {
     private boolean has(long commitId, Predicate<Value.Struct> isMeant) {
         return database.sync().remotePeers().stream()
                 .filter(isMeant)
-                .anyMatch(partner -> partner.get("last_commit_acked") instanceof Value.Int(long commit)
+                .anyMatch(remote -> remote.get("last_commit_acked") instanceof Value.Int(long commit)
                         && commit >= commitId
-                        && (!partner.get("role").equals(Value.of("server"))
+                        && (!remote.get("role").equals(Value.of("server"))
                                 || database.sync().isDelivered(commitId)));
     }
 

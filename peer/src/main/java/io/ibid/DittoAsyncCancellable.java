@@ -1,6 +1,6 @@
 package io.ibid;
 
-/** Something that goes on until it is cancelled. */
+/** Something that continues until it is cancelled. */
 public interface DittoAsyncCancellable extends AutoCloseable {
 
     /** No call begins any more. Idempotent. */

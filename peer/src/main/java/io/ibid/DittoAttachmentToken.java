@@ -5,7 +5,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
 import io.ibid.peer.sdk.PlainValues;
-import io.ibid.peer.sdk.TokenDoor;
+import io.ibid.peer.sdk.TokenAccessor;
 import io.ibid.serialization.DittoCborSerializable;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DittoAttachmentToken {
     static {
-        TokenDoor.install(object -> switch (object) {
+        TokenAccessor.install(object -> switch (object) {
             case DittoAttachmentToken token -> token.value;
             case DittoAttachment attachment -> attachment.getToken().value;
             default -> null;

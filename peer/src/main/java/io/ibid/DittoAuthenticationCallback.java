@@ -3,7 +3,7 @@ package io.ibid;
 /** What an application does about logins, in the style of version 4; {@link DittoAuthenticator#setExpirationHandler} replaces it. */
 public interface DittoAuthenticationCallback {
 
-    /** A login is needed before sync can go on. */
+    /** A login is needed before sync can continue. */
     void onAuthenticationRequired(DittoAuthenticator authenticator);
 
     /** The login ends soon. */

@@ -99,7 +99,7 @@ public abstract sealed class DittoException extends DittoError {
         record FailedToAuthenticate() implements AuthenticationExceptionReason {}
     }
 
-    /** The instance cannot go on: codes {@code internal/…}. */
+    /** The instance cannot continue: codes {@code internal/…}. */
     public static final class FatalException extends DittoException {
         private static final long serialVersionUID = 1L;
 
@@ -113,7 +113,7 @@ public abstract sealed class DittoException extends DittoError {
         }
     }
 
-    /** Why the instance cannot go on. */
+    /** Why the instance cannot continue. */
     public sealed interface FatalExceptionReason extends Serializable {
         record Internal() implements FatalExceptionReason {}
     }

@@ -77,7 +77,7 @@ final class StoreAttachments {
         return fields;
     }
 
-    /** Those under way. */
+    /** Those in flight. */
     Set<DittoAttachmentFetcher> fetchers() {
         fetchers.removeIf(DittoAttachmentFetcher::isClosed);
         return Set.copyOf(fetchers);

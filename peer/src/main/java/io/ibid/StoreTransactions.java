@@ -73,7 +73,7 @@ final class StoreTransactions {
         }
     }
 
-    /** Rolls back those that are still under way. */
+    /** Rolls back those that are still in flight. */
     void abort() {
         holders.forEach(Thread::interrupt);
     }

@@ -1,7 +1,7 @@
 package io.ibid;
 
 import io.ibid.core.value.Value;
-import io.ibid.peer.sdk.ValueDoor;
+import io.ibid.peer.sdk.ValueAccessor;
 import io.ibid.serialization.DittoCborSerializable;
 import org.jspecify.annotations.Nullable;
 
@@ -15,11 +15,11 @@ final class Values {
     private Values() {}
 
     static DittoCborSerializable wrapped(Value value) {
-        return (DittoCborSerializable) ValueDoor.wrapped(value);
+        return (DittoCborSerializable) ValueAccessor.wrapped(value);
     }
 
     static DittoCborSerializable.Dictionary dictionary(Value.Struct struct) {
-        return (DittoCborSerializable.Dictionary) ValueDoor.wrapped(struct);
+        return (DittoCborSerializable.Dictionary) ValueAccessor.wrapped(struct);
     }
 
     static DittoCborSerializable.@Nullable Dictionary dictionaryOrNull(Value.@Nullable Struct struct) {

@@ -22,7 +22,7 @@ class DittoSyncTest {
     @TempDir
     Path directory;
 
-    private Ditto supplier;
+    private Ditto sender;
     private Ditto receiver;
     private int port;
 
@@ -31,9 +31,9 @@ class DittoSyncTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        supplier = open("supplier");
+        sender = open("supplier");
         receiver = open("receiver");
-        supplier.updateTransportConfig(config ->
+        sender.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
         receiver.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));
     }
@@ -47,7 +47,7 @@ class DittoSyncTest {
     @AfterEach
     void close() {
         receiver.close();
-        supplier.close();
+        sender.close();
     }
 
     private static void insert(Ditto ditto, int id, String color) {
@@ -66,28 +66,28 @@ class DittoSyncTest {
                         .toList()));
         assertThat(seen.poll(60, TimeUnit.SECONDS)).isEmpty();
         receiver.getSync().registerSubscription("SELECT * FROM cars WHERE color = :color", Map.of("color", "blue"));
-        insert(supplier, 1, "blue");
-        insert(supplier, 2, "red");
-        supplier.sync.start();
+        insert(sender, 1, "blue");
+        insert(sender, 2, "red");
+        sender.sync.start();
         receiver.sync.start();
         assertThat(receiver.sync.isActive()).isTrue();
         assertThat(seen.poll(60, TimeUnit.SECONDS)).containsExactly(1L);
-        insert(supplier, 3, "blue");
+        insert(sender, 3, "blue");
         assertThat(seen.poll(60, TimeUnit.SECONDS)).containsExactly(1L, 3L);
     }
 
     @Test
     void nothing_arrives_while_sync_is_stopped_and_everything_after_it_was_started_again() throws Exception {
         receiver.sync.registerSubscription("SELECT * FROM cars");
-        supplier.sync.start();
+        sender.sync.start();
         receiver.sync.start();
         receiver.sync.start();
-        insert(supplier, 1, "blue");
+        insert(sender, 1, "blue");
         awaitCars(receiver, 1);
         receiver.sync.stop();
         receiver.sync.stop();
         assertThat(receiver.sync.isActive()).isFalse();
-        insert(supplier, 2, "blue");
+        insert(sender, 2, "blue");
         Thread.sleep(200);
         assertThat(cars(receiver)).isEqualTo(1);
         receiver.startSync();
@@ -98,9 +98,9 @@ class DittoSyncTest {
     void a_closed_subscription_is_off_the_list_and_keeps_what_arrived() throws Exception {
         DittoSyncSubscription subscription = receiver.sync.registerSubscription("SELECT * FROM cars");
         assertThat(receiver.sync.subscriptions).containsExactly(subscription);
-        supplier.sync.start();
+        sender.sync.start();
         receiver.sync.start();
-        insert(supplier, 1, "blue");
+        insert(sender, 1, "blue");
         awaitCars(receiver, 1);
         subscription.close();
         subscription.close();
@@ -112,8 +112,8 @@ class DittoSyncTest {
     @Test
     void a_port_in_use_and_a_public_address_are_refused_by_name() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            supplier.updateTransportConfig(config -> config.listen().tcp().port(taken.getLocalPort()));
-            assertThatThrownBy(() -> supplier.sync.start())
+            sender.updateTransportConfig(config -> config.listen().tcp().port(taken.getLocalPort()));
+            assertThatThrownBy(() -> sender.sync.start())
                     .isInstanceOfSatisfying(
                             DittoException.TransportException.class,
                             e -> assertThat(e.getCode()).isEqualTo("transport/listen-failed"))
@@ -121,13 +121,13 @@ class DittoSyncTest {
         }
         DittoTransportConfig open = new DittoTransportConfig();
         open.getListen().getTcp().setEnabled(true);
-        supplier.setTransportConfig(open);
-        assertThatThrownBy(() -> supplier.getSync().start())
+        sender.setTransportConfig(open);
+        assertThatThrownBy(() -> sender.getSync().start())
                 .isInstanceOfSatisfying(
                         DittoException.TransportException.class,
                         e -> assertThat(e.getCode()).isEqualTo("transport/identity-required"))
                 .hasMessageContaining("4040");
-        assertThat(supplier.sync.isActive()).isFalse();
+        assertThat(sender.sync.isActive()).isFalse();
     }
 
     @Test

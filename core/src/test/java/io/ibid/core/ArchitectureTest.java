@@ -171,19 +171,19 @@ class ArchitectureTest {
     @ParameterizedTest
     @MethodSource("packagesWithRooms")
     void the_rooms_of_a_package_have_an_order(String name) {
-        String door = ROOT + name;
+        String accessor = ROOT + name;
         List<String> rooms = ROOMS.get(name);
         TreeSet<String> found = new TreeSet<>();
-        for (JavaClass type : CORE.that(resideInAnyPackage(door + ".*"))) {
-            found.add(type.getPackageName().substring(door.length() + 1));
+        for (JavaClass type : CORE.that(resideInAnyPackage(accessor + ".*"))) {
+            found.add(type.getPackageName().substring(accessor.length() + 1));
         }
         assertThat(found).containsExactlyInAnyOrderElementsOf(rooms);
         for (int i = 0; i < rooms.size(); i++) {
-            List<String> before = new ArrayList<>(List.of(door));
-            rooms.subList(0, i).forEach(room -> before.add(door + "." + room));
+            List<String> before = new ArrayList<>(List.of(accessor));
+            rooms.subList(0, i).forEach(room -> before.add(accessor + "." + room));
             noClasses()
                     .that()
-                    .resideInAPackage(door + "." + rooms.get(i))
+                    .resideInAPackage(accessor + "." + rooms.get(i))
                     .should()
                     .dependOnClassesThat(resideInAnyPackage(before.toArray(String[]::new)))
                     .check(CORE);

@@ -7,7 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.UserObjects;
-import io.ibid.peer.sdk.ValueDoor;
+import io.ibid.peer.sdk.ValueAccessor;
 import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -36,7 +36,7 @@ public abstract sealed class DittoCborSerializable extends ValueFactories
                 Whole {
 
     static {
-        ValueDoor.install(new ValueDoor() {
+        ValueAccessor.install(new ValueAccessor() {
             @Override
             protected @Nullable Value content(Object object) {
                 return object instanceof DittoCborSerializable value ? value.content() : null;

@@ -27,16 +27,16 @@ class SubscriptionsAcceptanceTest {
     Path directory;
 
     private Peers peers;
-    private Ditto supplier;
+    private Ditto sender;
     private Ditto ditto;
 
     @BeforeEach
     void open() throws Exception {
         peers = new Peers(directory);
-        supplier = peers.open("supplier");
+        sender = peers.open("supplier");
         ditto = peers.open("a");
-        Peers.connect(supplier, ditto);
-        supplier.sync.start();
+        Peers.connect(sender, ditto);
+        sender.sync.start();
         ditto.sync.start();
     }
 
@@ -75,7 +75,7 @@ class SubscriptionsAcceptanceTest {
         assertThat(ditto.getSync().getSubscriptions()).hasSize(2);
         one.close();
         assertThat(two.isClosed()).isFalse();
-        Peers.insert(supplier, "cars", Map.of("_id", 1));
+        Peers.insert(sender, "cars", Map.of("_id", 1));
         Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
     }
 
@@ -83,14 +83,14 @@ class SubscriptionsAcceptanceTest {
     void a_cancelled_subscription_keeps_the_data_and_gets_no_more() throws Exception {
         DittoSyncSubscription cars = ditto.getSync().registerSubscription("SELECT * FROM cars");
         ditto.getSync().registerSubscription("SELECT * FROM signs");
-        Peers.insert(supplier, "cars", Map.of("_id", 1));
+        Peers.insert(sender, "cars", Map.of("_id", 1));
         Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
         cars.cancel();
         assertThat(cars.isCancelled()).isTrue();
-        Peers.insert(supplier, "signs", Map.of("_id", 1));
+        Peers.insert(sender, "signs", Map.of("_id", 1));
         Peers.eventually(() -> Peers.count(ditto, "signs") == 1);
-        Peers.insert(supplier, "cars", Map.of("_id", 2));
-        Peers.insert(supplier, "signs", Map.of("_id", 2));
+        Peers.insert(sender, "cars", Map.of("_id", 2));
+        Peers.insert(sender, "signs", Map.of("_id", 2));
         Peers.eventually(() -> Peers.count(ditto, "signs") == 2);
         assertThat(Peers.count(ditto, "cars")).isEqualTo(1);
     }
@@ -99,7 +99,7 @@ class SubscriptionsAcceptanceTest {
     @Tag("slow")
     void what_is_evicted_under_a_subscription_comes_back_and_after_its_end_stays_away() throws Exception {
         DittoSyncSubscription cars = ditto.getSync().registerSubscription("SELECT * FROM cars");
-        Peers.insert(supplier, "cars", Map.of("_id", 1));
+        Peers.insert(sender, "cars", Map.of("_id", 1));
         Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
         ditto.store.execute("EVICT FROM cars").close();
         Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
@@ -108,7 +108,7 @@ class SubscriptionsAcceptanceTest {
         ditto.store.execute("EVICT FROM cars").close();
         Thread.sleep(500);
         assertThat(Peers.count(ditto, "cars")).isZero();
-        assertThat(Peers.count(supplier, "cars")).isEqualTo(1);
+        assertThat(Peers.count(sender, "cars")).isEqualTo(1);
     }
 
     @Test
@@ -120,7 +120,7 @@ class SubscriptionsAcceptanceTest {
         ditto.sync.start();
         far.sync.registerSubscription("SELECT * FROM cars");
         far.sync.start();
-        Peers.insert(supplier, "cars", Map.of("_id", 1));
+        Peers.insert(sender, "cars", Map.of("_id", 1));
         Peers.eventually(() -> !far.presence.getGraph().getRemotePeers().isEmpty());
         Thread.sleep(500);
         assertThat(Peers.count(far, "cars")).isZero();
@@ -131,22 +131,20 @@ class SubscriptionsAcceptanceTest {
     @Test
     void concurrent_writes_of_one_field_are_siblings_until_somebody_writes_it_again() throws Exception {
         ditto.sync.registerSubscription("SELECT * FROM cars");
-        supplier.sync.registerSubscription("SELECT * FROM cars");
-        Peers.insert(supplier, "cars", Map.of("_id", 1, "color", "blue"));
+        sender.sync.registerSubscription("SELECT * FROM cars");
+        Peers.insert(sender, "cars", Map.of("_id", 1, "color", "blue"));
         Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
         ditto.sync.stop();
         ditto.store.execute("UPDATE cars SET color = 'red' WHERE _id = 1").close();
-        supplier.store.execute("UPDATE cars SET color = 'green' WHERE _id = 1").close();
+        sender.store.execute("UPDATE cars SET color = 'green' WHERE _id = 1").close();
         ditto.sync.start();
         Peers.eventually(() ->
-                Peers.await(supplier.getStore().siblings("cars", 1, "color")).size() == 2);
-        assertThat(Peers.await(supplier.getStore().siblings("cars", 1, "color")))
+                Peers.await(sender.getStore().siblings("cars", 1, "color")).size() == 2);
+        assertThat(Peers.await(sender.getStore().siblings("cars", 1, "color")))
                 .extracting(DittoCborSerializable::asStringOrNull)
                 .containsExactlyInAnyOrder("red", "green");
-        supplier.store.execute("UPDATE cars SET color = 'white' WHERE _id = 1").close();
-        assertThat(Peers.await(supplier.getStore().siblings("cars", 1, "color")))
-                .hasSize(1);
-        assertThat(Peers.await(supplier.getStore().siblings("cars", 2, "color")))
-                .isEmpty();
+        sender.store.execute("UPDATE cars SET color = 'white' WHERE _id = 1").close();
+        assertThat(Peers.await(sender.getStore().siblings("cars", 1, "color"))).hasSize(1);
+        assertThat(Peers.await(sender.getStore().siblings("cars", 2, "color"))).isEmpty();
     }
 }

@@ -28,16 +28,16 @@ class SyncStatusAcceptanceTest {
     Path directory;
 
     private Peers peers;
-    private Ditto supplier;
+    private Ditto sender;
     private Ditto ditto;
 
     @BeforeEach
     void open() throws Exception {
         peers = new Peers(directory);
-        supplier = peers.open("supplier");
+        sender = peers.open("supplier");
         ditto = peers.open("a");
-        Peers.connect(supplier, ditto);
-        supplier.sync.start();
+        Peers.connect(sender, ditto);
+        sender.sync.start();
         ditto.sync.start();
     }
 
@@ -49,7 +49,7 @@ class SyncStatusAcceptanceTest {
     @Test
     void the_queries_about_the_sync_status_work_word_for_word() throws Exception {
         ditto.sync.registerSubscription("SELECT * FROM cars");
-        Peers.eventually(() -> supplier.presence.getGraph().getRemotePeers().size() == 1);
+        Peers.eventually(() -> sender.presence.getGraph().getRemotePeers().size() == 1);
         for (String query : List.of(
                 "SELECT * FROM system:data_sync_info",
                 "SELECT * FROM system:data_sync_info WHERE is_ditto_server = true",
@@ -58,9 +58,9 @@ class SyncStatusAcceptanceTest {
                         + " FROM system:data_sync_info")) {
             ditto.store.execute(query).close();
         }
-        Peers.eventually(() -> "Connected".equals(status(supplier, "SELECT * FROM system:data_sync_info")));
-        supplier.store.execute("ALTER SYSTEM SET DQL_STRICT_MODE = true").close();
-        assertThat(status(supplier, "SELECT * FROM COLLECTION system:data_sync_info (documents MAP)"))
+        Peers.eventually(() -> "Connected".equals(status(sender, "SELECT * FROM system:data_sync_info")));
+        sender.store.execute("ALTER SYSTEM SET DQL_STRICT_MODE = true").close();
+        assertThat(status(sender, "SELECT * FROM COLLECTION system:data_sync_info (documents MAP)"))
                 .isEqualTo("Connected");
     }
 
@@ -82,11 +82,11 @@ class SyncStatusAcceptanceTest {
     void a_write_has_arrived_when_its_commit_id_is_synced_and_a_lost_peer_shows_within_5_seconds() throws Exception {
         ditto.sync.registerSubscription("SELECT * FROM cars");
         long commit;
-        try (DittoQueryResult result = supplier.store.execute("INSERT INTO cars DOCUMENTS ({'_id': 1})")) {
+        try (DittoQueryResult result = sender.store.execute("INSERT INTO cars DOCUMENTS ({'_id': 1})")) {
             commit = result.getCommitID();
         }
         List<Long> synced = new CopyOnWriteArrayList<>();
-        supplier.store.registerObserver(
+        sender.store.registerObserver(
                 "SELECT documents.synced_up_to_local_commit_id AS n FROM system:data_sync_info",
                 result -> result.getItems()
                         .forEach(item -> synced.add((Long) item.getValue().get((Object) "n"))));
@@ -94,38 +94,37 @@ class SyncStatusAcceptanceTest {
         assertThat(Peers.count(ditto, "cars")).isEqualTo(1);
         long begun = System.nanoTime();
         ditto.close();
-        Peers.eventually(() -> "Not Connected".equals(status(supplier, "SELECT * FROM system:data_sync_info")));
+        Peers.eventually(() -> "Not Connected".equals(status(sender, "SELECT * FROM system:data_sync_info")));
         assertThat(System.nanoTime() - begun).isLessThan(5_000_000_000L);
-        supplier.sync.stop();
-        Peers.eventually(() -> "Disabled".equals(status(supplier, "SELECT * FROM system:data_sync_info")));
+        sender.sync.stop();
+        Peers.eventually(() -> "Disabled".equals(status(sender, "SELECT * FROM system:data_sync_info")));
     }
 
     @Test
     void a_stage_completes_when_a_commit_has_arrived_at_a_peer_and_not_before() throws Exception {
         String key = ditto.presence.getGraph().getLocalPeer().getPeerKey();
         ditto.sync.registerSubscription("SELECT * FROM cars");
-        Peers.eventually(() -> supplier.presence.getGraph().getRemotePeers().size() == 1);
+        Peers.eventually(() -> sender.presence.getGraph().getRemotePeers().size() == 1);
         ditto.sync.stop();
-        long commit = supplier.store
-                .execute("INSERT INTO cars DOCUMENTS ({'_id': 1})")
-                .getCommitId();
+        long commit =
+                sender.store.execute("INSERT INTO cars DOCUMENTS ({'_id': 1})").getCommitId();
         CompletableFuture<Void> arrived =
-                supplier.getSync().whenSynced(commit, key).toCompletableFuture();
+                sender.getSync().whenSynced(commit, key).toCompletableFuture();
         Thread.sleep(300);
         assertThat(arrived).isNotDone();
         ditto.sync.start();
         Peers.await(arrived);
         assertThat(Peers.count(ditto, "cars")).isEqualTo(1);
         CompletableFuture<Void> never =
-                supplier.getSync().whenSyncedToServer(commit).toCompletableFuture();
-        supplier.close();
+                sender.getSync().whenSyncedToServer(commit).toCompletableFuture();
+        sender.close();
         assertThatThrownBy(() -> Peers.await(never)).hasCauseInstanceOf(DittoException.StoreException.class);
     }
 
     @Test
     void an_observer_of_the_status_is_called_every_half_second_though_nothing_changes() throws Exception {
         List<Long> calls = new CopyOnWriteArrayList<>();
-        supplier.store.registerObserver("SELECT * FROM system:data_sync_info", result -> calls.add(System.nanoTime()));
+        sender.store.registerObserver("SELECT * FROM system:data_sync_info", result -> calls.add(System.nanoTime()));
         Thread.sleep(2_700);
         assertThat(calls).hasSizeBetween(4, 8);
     }

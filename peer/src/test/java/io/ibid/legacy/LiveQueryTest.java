@@ -187,7 +187,7 @@ class LiveQueryTest {
     void with_the_signal_nothing_comes_before_it_and_then_the_newest_state() throws Exception {
         BlockingQueue<DittoSignalNextCallback> signals = new LinkedBlockingQueue<>();
         DittoLiveQuery live = cars.findAll().observeLocalWithNextSignal((documents, event, signalNext) -> {
-            signals.add(signalNext); // first: the test goes on as soon as it sees the call
+            signals.add(signalNext); // first: the test continues as soon as it sees the call
             calls.add(new Call(documents, event));
         });
         assertThat(next().documents()).isEmpty();

@@ -30,7 +30,7 @@ class GuidePatternsTest {
     Path directory;
 
     private Ditto ditto;
-    private Ditto partner;
+    private Ditto remote;
     private PrintStream console;
     private ByteArrayOutputStream printed;
 
@@ -45,7 +45,7 @@ class GuidePatternsTest {
     }
 
     /** The key of another peer, once it is connected. */
-    private String connectPartner() throws Exception {
+    private String connectRemotePeer() throws Exception {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
@@ -53,11 +53,11 @@ class GuidePatternsTest {
         ditto.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
         ditto.getSync().start();
-        partner = DittoFactory.create(new DittoConfig.Builder("guide")
+        remote = DittoFactory.create(new DittoConfig.Builder("guide")
                 .persistenceDirectory(directory.resolve("b"))
                 .build());
-        partner.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));
-        partner.getSync().start();
+        remote.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));
+        remote.getSync().start();
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (ditto.store
                 .execute("SELECT * FROM system:data_sync_info WHERE documents.sync_session_status = 'Connected'")
@@ -66,14 +66,14 @@ class GuidePatternsTest {
             assertThat(System.nanoTime()).isLessThan(end);
             Thread.sleep(10);
         }
-        return partner.getPresence().getGraph().getLocalPeer().getPeerKey();
+        return remote.getPresence().getGraph().getLocalPeer().getPeerKey();
     }
 
     @AfterEach
     void close() {
         System.setOut(console);
-        if (partner != null) {
-            partner.close();
+        if (remote != null) {
+            remote.close();
         }
         ditto.close();
     }
@@ -104,7 +104,7 @@ class GuidePatternsTest {
     @Test
     @SuppressWarnings("unchecked")
     void all_sync_info_is_printed() throws Exception {
-        String partner = connectPartner();
+        String remote = connectRemotePeer();
         try (DittoQueryResult result = ditto.store.execute("SELECT * FROM system:data_sync_info")) {
             for (DittoQueryResultItem item : result.getItems()) {
                 Map<String, Object> peer = item.getValue();
@@ -113,14 +113,14 @@ class GuidePatternsTest {
                 System.out.println("Peer " + peer.get("_id") + ": " + status);
             }
         }
-        assertThat(printed.toString(StandardCharsets.UTF_8).strip()).isEqualTo("Peer " + partner + ": Connected");
+        assertThat(printed.toString(StandardCharsets.UTF_8).strip()).isEqualTo("Peer " + remote + ": Connected");
     }
 
     @Test
     @SuppressWarnings("unchecked")
     @Tag("slow")
     void sync_info_is_observed_every_half_second() throws Exception {
-        String partner = connectPartner();
+        String remote = connectRemotePeer();
         List<Long> calls = new CopyOnWriteArrayList<>();
         DittoObserver observer = ditto.store.registerObserver("SELECT * FROM system:data_sync_info", (result) -> {
             calls.add(System.nanoTime());
@@ -138,7 +138,7 @@ class GuidePatternsTest {
         assertThat(calls).hasSizeBetween(4, 9);
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
                 .hasSizeGreaterThan(3)
-                .containsOnly("Peer " + partner + ": Connected");
+                .containsOnly("Peer " + remote + ": Connected");
     }
 
     @Test

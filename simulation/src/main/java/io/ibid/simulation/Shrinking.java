@@ -1,26 +1,26 @@
 package io.ibid.simulation;
 
 import io.ibid.simulation.oracle.Violation;
-import io.ibid.simulation.scenario.WorldPlan;
+import io.ibid.simulation.scenario.RunPlan;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the small world in a large one that goes wrong: as few steps as possible, then without each peer that is not needed for it. */
+/** Finds the small run in a large one that goes wrong: as few steps as possible, then without each peer that is not needed for it. */
 public final class Shrinking {
 
     private Shrinking() {}
 
     /**
-     * Shrinks the world of a seed as long as the same invariant falls, and runs what is left.
+     * Shrinks the run of a seed as long as the same invariant falls, and runs what is left.
      *
      * @param trace gets the legend and every line of the last run
      * @return null when nothing goes wrong
      */
-    public static World.@Nullable Report shrink(long seed, Climate climate, Consumer<String> trace) {
-        WorldPlan whole = climate.plan(seed);
-        World.Report first = World.run(whole);
+    public static SimulationRun.@Nullable Report shrink(long seed, RunOptions options, Consumer<String> trace) {
+        RunPlan whole = options.plan(seed);
+        SimulationRun.Report first = SimulationRun.run(whole);
         Violation violation = first.violation();
         if (violation == null) {
             return null;
@@ -38,11 +38,11 @@ public final class Shrinking {
         }
         steps = fewest(whole, absent, steps, invariant);
         trace.accept("# only the first " + steps + " steps, and without the peers " + absent);
-        return World.run(whole.only(steps, absent), trace);
+        return SimulationRun.run(whole.only(steps, absent), trace);
     }
 
     /** Where more steps are right and fewer wrong as well, some such number. */
-    private static long fewest(WorldPlan plan, SortedSet<Integer> absent, long enough, String invariant) {
+    private static long fewest(RunPlan plan, SortedSet<Integer> absent, long enough, String invariant) {
         long tooFew = -1;
         long wrong = enough;
         while (wrong - tooFew > 1) {
@@ -56,8 +56,8 @@ public final class Shrinking {
         return wrong;
     }
 
-    private static boolean isWrong(WorldPlan plan, String invariant) {
-        Violation violation = World.run(plan).violation();
+    private static boolean isWrong(RunPlan plan, String invariant) {
+        Violation violation = SimulationRun.run(plan).violation();
         return violation != null && violation.invariant().equals(invariant);
     }
 }

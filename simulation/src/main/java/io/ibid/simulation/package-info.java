@@ -1,7 +1,7 @@
 /**
  * Deterministic simulation of the unmodified core: disks that lose power, links that break and clocks that jump, all in virtual time.
  *
- * <p>A run is a function of its seed, so a failure prints one number and that number replays it. {@link io.ibid.simulation.World} puts one run
+ * <p>A run is a function of its seed, so a failure prints one number and that number replays it. {@link io.ibid.simulation.SimulationRun} puts one run
  * together from these packages, each of which uses only those above it in this list:
  *
  * <ol>

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A backfill that no session will resume must leave the staging area at once, and not after a day. */
-class AbandonedBackfillTest extends SessionScene {
+class AbandonedBackfillTest extends SessionFixture {
 
     private static final String BIKES = "SELECT * FROM bikes";
 

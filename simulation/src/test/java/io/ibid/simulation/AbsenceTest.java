@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Peers that are away for longer than others remember what was deleted. */
-class AbsenceTest extends SessionScene {
+class AbsenceTest extends SessionFixture {
     private static final String DOGS = "SELECT * FROM `dogs`";
     private static final long DAY_MS = 24 * 3_600_000L;
 
@@ -34,7 +34,7 @@ class AbsenceTest extends SessionScene {
     void who_meets_the_server_within_its_month_loses_nothing_and_brings_nothing_back() {
         for (long seed = 0; seed < 40; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
-            World.Report report = World.run(
+            SimulationRun.Report report = SimulationRun.run(
                     Scenarios.plan(seed, Ablation.NONE, Scenarios.family(), stage -> Scenarios.seasons(stage, random)));
             assertThat(report.violation())
                     .as(report + "\n" + String.join("\n", report.trace()))
@@ -42,7 +42,7 @@ class AbsenceTest extends SessionScene {
         }
     }
 
-    /** Dogs go on where they stood; only of the cars it has to be found out who has what. */
+    /** Dogs continue where they stood; only of the cars it has to be found out who has what. */
     @Test
     void only_the_collections_with_forgotten_deletions_are_compared() {
         SimulatedPeer one = lab.peer(false);
@@ -81,7 +81,7 @@ class AbsenceTest extends SessionScene {
         assertThat(Lab.field(other, "cars", "old", "color")).isEqualTo("nothing");
     }
 
-    /** More than ten times as many documents as the partner has are no reason to leave out which. */
+    /** More than ten times as many documents as the remote peer has are no reason to leave out which. */
     @Test
     void a_collection_that_was_emptied_and_forgotten_is_offered_to_who_may_know_better() {
         connect();

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Anti-entropy rounds that meet other work of the session. They run every few seconds here. */
-class AntiEntropyRacesTest extends SessionScene {
+class AntiEntropyRacesTest extends SessionFixture {
 
     private static final String BLUE = "SELECT * FROM cars WHERE color = 'blue'";
 

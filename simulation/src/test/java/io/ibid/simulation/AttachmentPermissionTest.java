@@ -30,17 +30,17 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AttachmentPermissionTest {
     private final Shops shops = new Shops();
     private final Lab lab = shops.lab;
-    private final AttachmentLab scene = shops.attachments;
+    private final AttachmentLab scenario = shops.attachments;
     private final SimulatedPeer server = shops.server;
 
     private boolean gets(SimulatedPeer peer, Content content) {
-        AttachmentLab.Watched fetch = scene.fetch(peer, content);
+        AttachmentLab.Watched fetch = scenario.fetch(peer, content);
         lab.run(20_000);
         return fetch.completed != null;
     }
 
     private Content share(SimulatedPeer author, String id, int length) {
-        Content content = scene.share(author, id, bytes(length));
+        Content content = scenario.share(author, id, bytes(length));
         lab.run(1_000);
         return content;
     }
@@ -78,7 +78,7 @@ class AttachmentPermissionTest {
         assertThat(gets(server, photo)).isTrue();
         assertThat(gets(thief, photo)).isFalse();
 
-        scene.refer(thief, "b/1", photo);
+        scenario.refer(thief, "b/1", photo);
         assertThat(gets(accomplice, photo)).isFalse();
         assertThat(Lab.knows(accomplice, PHOTOS, "b/1")).isTrue();
         lab.write(author, t -> Lab.delete(t, PHOTOS, "a/1"));
@@ -96,7 +96,7 @@ class AttachmentPermissionTest {
         SimulatedPeer thief = shops.device(Shops.of("all"), server, author);
         Content photo = share(author, "a/1", 100);
         assertThat(gets(server, photo)).isTrue();
-        scene.refer(thief, "all/1", photo);
+        scenario.refer(thief, "all/1", photo);
         lab.run(1_000);
         shops.put(author, "all/1", "edited by the owner of the photo");
         assertThat(gets(thief, photo)).isFalse();
@@ -151,7 +151,7 @@ class AttachmentPermissionTest {
 
     @Test
     void the_attachments_of_a_peer_without_logins_need_no_confirmation() {
-        SimulatedPeer old = scene.peer(server);
+        SimulatedPeer old = scenario.peer(server);
         Content photo = share(old, "a/1", 100);
         assertThat(gets(shops.device(Shops.of("a"), server), photo)).isTrue();
     }
@@ -192,7 +192,7 @@ class AttachmentPermissionTest {
     void a_device_names_its_document_among_many_of_other_shops() {
         Content logo = share(server, "b/logo", 100);
         for (int i = 0; i < 5; i++) {
-            scene.refer(server, "a/" + i, logo);
+            scenario.refer(server, "a/" + i, logo);
         }
         assertThat(gets(shops.device(Shops.of("b"), server), logo)).isTrue();
         assertThat(gets(shops.device(Shops.of("c"), server), logo)).isFalse();

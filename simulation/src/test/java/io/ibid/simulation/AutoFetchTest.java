@@ -20,19 +20,19 @@ import org.junit.jupiter.api.Test;
 class AutoFetchTest {
 
     /** A server, which fetches nothing by itself at first. */
-    private static final class Scene {
+    private static final class Fixture {
         final AttachmentLab photos;
         final Lab lab;
         final SimulatedPeer server;
 
-        Scene(Lab lab) {
+        Fixture(Lab lab) {
             this.lab = lab;
             this.photos = new AttachmentLab(lab);
             this.server = lab.peer(true);
             lab.start(server, List.of());
         }
 
-        Scene fetching() {
+        Fixture fetching() {
             Database database = Lab.process(server).database();
             database.listen(database.attachments().fetchAutomatically());
             return this;
@@ -59,96 +59,96 @@ class AutoFetchTest {
 
     @Test
     void only_the_device_that_sent_the_document_is_asked() {
-        Scene scene = new Scene(new Lab()).fetching();
-        SimulatedPeer camera = scene.device();
-        SimulatedPeer viewer = scene.device();
+        Fixture fixture = new Fixture(new Lab()).fetching();
+        SimulatedPeer camera = fixture.device();
+        SimulatedPeer viewer = fixture.device();
 
-        Content photo = scene.photos.share(camera, bytes(5 * CHUNK));
-        scene.lab.run(1_000);
-        scene.assertServerHas(photo);
-        scene.lab.run(60_000);
-        assertThat(scene.photos.frames).noneMatch(link -> link.endsWith(">" + viewer.address()));
+        Content photo = fixture.photos.share(camera, bytes(5 * CHUNK));
+        fixture.lab.run(1_000);
+        fixture.assertServerHas(photo);
+        fixture.lab.run(60_000);
+        assertThat(fixture.photos.frames).noneMatch(link -> link.endsWith(">" + viewer.address()));
 
-        scene.lab.network.cut(camera.address(), scene.server.address());
-        AttachmentLab.Watched fetch = scene.photos.fetch(viewer, photo);
-        scene.lab.run(1_000);
+        fixture.lab.network.cut(camera.address(), fixture.server.address());
+        AttachmentLab.Watched fetch = fixture.photos.fetch(viewer, photo);
+        fixture.lab.run(1_000);
         assertThat(fetch.completed).isNotNull();
     }
 
     @Test
     void a_content_arrives_from_behind_a_relay() {
-        Scene scene = new Scene(new Lab()).fetching();
-        SimulatedPeer camera = scene.photos.peer(scene.device());
-        scene.lab.run(3_000);
+        Fixture fixture = new Fixture(new Lab()).fetching();
+        SimulatedPeer camera = fixture.photos.peer(fixture.device());
+        fixture.lab.run(3_000);
 
-        Content photo = scene.photos.share(camera, bytes(5 * CHUNK));
-        scene.lab.run(3_000);
-        scene.assertServerHas(photo);
+        Content photo = fixture.photos.share(camera, bytes(5 * CHUNK));
+        fixture.lab.run(3_000);
+        fixture.assertServerHas(photo);
     }
 
     @Test
     void what_was_missing_at_the_start_is_fetched_and_reaches_no_other_device() {
-        Scene scene = new Scene(new Lab());
-        SimulatedPeer camera = scene.device();
-        SimulatedPeer viewer = scene.device();
-        Content photo = scene.photos.share(camera, bytes(5 * CHUNK));
-        scene.lab.run(3_000);
+        Fixture fixture = new Fixture(new Lab());
+        SimulatedPeer camera = fixture.device();
+        SimulatedPeer viewer = fixture.device();
+        Content photo = fixture.photos.share(camera, bytes(5 * CHUNK));
+        fixture.lab.run(3_000);
 
-        scene.fetching().lab.run(2_000);
-        scene.assertServerHas(photo);
-        assertThat(scene.photos.flowedBytes(scene.server, viewer)).isZero();
+        fixture.fetching().lab.run(2_000);
+        fixture.assertServerHas(photo);
+        assertThat(fixture.photos.flowedBytes(fixture.server, viewer)).isZero();
     }
 
     @Test
     void a_fetch_resumes_when_the_device_returns() {
-        Scene scene = new Scene(Lab.slow(500_000)).fetching();
-        SimulatedPeer camera = scene.device();
-        Content video = scene.photos.share(camera, bytes(60 * CHUNK));
-        scene.lab.run(5_000);
-        scene.lab.network.cut(camera.address(), scene.server.address());
-        scene.lab.run(3_600_000);
-        assertThat(read(scene.server, video.id())).isNull();
+        Fixture fixture = new Fixture(Lab.slow(500_000)).fetching();
+        SimulatedPeer camera = fixture.device();
+        Content video = fixture.photos.share(camera, bytes(60 * CHUNK));
+        fixture.lab.run(5_000);
+        fixture.lab.network.cut(camera.address(), fixture.server.address());
+        fixture.lab.run(3_600_000);
+        assertThat(read(fixture.server, video.id())).isNull();
 
-        scene.lab.network.healAll();
-        scene.lab.run(20_000);
-        scene.assertServerHas(video);
-        assertThat(scene.photos.flowedBytes()).isLessThan(70L * CHUNK);
+        fixture.lab.network.healAll();
+        fixture.lab.run(20_000);
+        fixture.assertServerHas(video);
+        assertThat(fixture.photos.flowedBytes()).isLessThan(70L * CHUNK);
     }
 
     @Test
     void missing_contents_do_not_delay_the_others() {
-        Scene scene = new Scene(new Lab()).fetching();
-        scene.loseContents(300);
-        SimulatedPeer camera = scene.lab.peer(false);
-        scene.lab.start(camera, List.of(scene.server), ALL_PHOTOS);
+        Fixture fixture = new Fixture(new Lab()).fetching();
+        fixture.loseContents(300);
+        SimulatedPeer camera = fixture.lab.peer(false);
+        fixture.lab.start(camera, List.of(fixture.server), ALL_PHOTOS);
 
-        Content photo = scene.photos.share(camera, bytes(100));
-        scene.lab.run(5_000);
-        scene.assertServerHas(photo);
+        Content photo = fixture.photos.share(camera, bytes(100));
+        fixture.lab.run(5_000);
+        fixture.assertServerHas(photo);
     }
 
     @Test
     void missing_contents_are_asked_for_less_and_less_often() {
-        Scene scene = new Scene(new Lab()).fetching();
-        scene.device();
-        scene.loseContents(1);
-        scene.lab.run(1_800_000);
-        scene.photos.frames.clear();
+        Fixture fixture = new Fixture(new Lab()).fetching();
+        fixture.device();
+        fixture.loseContents(1);
+        fixture.lab.run(1_800_000);
+        fixture.photos.frames.clear();
 
-        scene.lab.run(1_800_000);
+        fixture.lab.run(1_800_000);
         // Three rounds, in each of which the request runs out of hops.
-        assertThat(scene.photos.frames.size()).isBetween(3, 3 * 25);
+        assertThat(fixture.photos.frames.size()).isBetween(3, 3 * 25);
     }
 
     @Test
     void a_slow_link_delivers_everything() {
-        Scene scene = new Scene(Lab.slow(20_000)).fetching();
-        SimulatedPeer camera = scene.device();
+        Fixture fixture = new Fixture(Lab.slow(20_000)).fetching();
+        SimulatedPeer camera = fixture.device();
         List<Content> photos = IntStream.range(0, 3)
-                .mapToObj(i -> scene.photos.share(camera, "p" + i, bytes(CHUNK - i)))
+                .mapToObj(i -> fixture.photos.share(camera, "p" + i, bytes(CHUNK - i)))
                 .toList();
 
-        scene.lab.run(60_000);
-        photos.forEach(scene::assertServerHas);
+        fixture.lab.run(60_000);
+        photos.forEach(fixture::assertServerHas);
     }
 }

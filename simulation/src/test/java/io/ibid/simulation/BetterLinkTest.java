@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two peers with several links between them. */
-class BetterLinkTest extends SessionScene {
+class BetterLinkTest extends SessionFixture {
     private static final int CAR_COUNT = 400;
     private static final String LAST_CAR = "id-100399";
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The lists that precede a transfer (evictions, HELD, reconciliation) may be longer than a session, and starve neither direction. */
 @Tag("slow")
-class BreakingLinkTest extends SessionScene {
+class BreakingLinkTest extends SessionFixture {
     private static final String MENU = "SELECT * FROM `menu`";
     private static final String OPEN_ORDERS = "SELECT * FROM `orders` WHERE `open` = 1";
     private static final String SHOP_ORDERS = "SELECT * FROM `orders` WHERE `shop` = 1";

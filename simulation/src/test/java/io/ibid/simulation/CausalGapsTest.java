@@ -10,7 +10,7 @@ import io.ibid.simulation.oracle.ClusterOracle;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.Population.Spread;
 import io.ibid.simulation.population.Topology;
-import io.ibid.simulation.scenario.WorldPlan;
+import io.ibid.simulation.scenario.RunPlan;
 import io.ibid.simulation.workload.Traffic;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What was shown without something that it depends on is counted when that comes at last, and nothing else is. */
-class CausalGapsTest extends SessionScene {
+class CausalGapsTest extends SessionFixture {
     private static final String QUESTIONS = "SELECT * FROM `questions`";
     private static final String ANSWERS = "SELECT * FROM `answers`";
 
@@ -65,13 +65,13 @@ class CausalGapsTest extends SessionScene {
         }
     }
 
-    /** With all that goes wrong in worlds, but for clocks. */
+    /** With all that goes wrong in runs, but for clocks. */
     @Test
     @Tag("slow")
     void worlds_in_which_order_is_kept_everywhere_count_none() {
         int judged = 0;
-        int worlds = Boolean.getBoolean("ibid.long") ? 300 : 30;
-        for (long seed = 0; seed < worlds; seed++) {
+        int runs = Boolean.getBoolean("ibid.long") ? 300 : 30;
+        for (long seed = 0; seed < runs; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int peers = random.nextInt(3, 8);
             Topology shape = Topology.values()[random.nextInt(Topology.values().length)];
@@ -95,8 +95,8 @@ class CausalGapsTest extends SessionScene {
             Population population =
                     Population.of(random, peers, shape, spread, traffic.collections(), traffic.tenants());
             boolean[] hasJumped = new boolean[1];
-            World.Report report = World.run(
-                    new WorldPlan(seed, Ablation.NONE, population, Machine.draw(random), traffic),
+            SimulationRun.Report report = SimulationRun.run(
+                    new RunPlan(seed, Ablation.NONE, population, Machine.draw(random), traffic),
                     line -> hasJumped[0] |= line.contains(" jump "));
             assertThat(report.violation()).as(report.toString()).isNull();
             judged += hasJumped[0] ? 0 : 1;

@@ -66,32 +66,32 @@ class ChannelThresholdTest {
     void attachments_arrive_whole_over_a_relay_and_failing_links(int seed) {
         try (Tuning.Scope scope = install(Tuning.tiny(seed))) {
             SplittableRandom random = new SplittableRandom(seed);
-            AttachmentLab scene = new AttachmentLab(seed % 2 == 0 ? new Lab() : Lab.slow(500_000));
-            SimulatedPeer first = scene.peer();
-            SimulatedPeer second = scene.peer(first);
-            SimulatedPeer relay = scene.peer(first, second);
-            SimulatedPeer fetcher = scene.peer(relay);
+            AttachmentLab fixture = new AttachmentLab(seed % 2 == 0 ? new Lab() : Lab.slow(500_000));
+            SimulatedPeer first = fixture.peer();
+            SimulatedPeer second = fixture.peer(first);
+            SimulatedPeer relay = fixture.peer(first, second);
+            SimulatedPeer fetcher = fixture.peer(relay);
             List<Content> contents = new ArrayList<>();
             for (int i = 0; i < 4; i++) {
                 byte[] bytes = bytes(random.nextInt(1 + i * 8 * CHUNK));
-                contents.add(scene.share(first, "p" + i, bytes));
-                scene.add(second, bytes);
+                contents.add(fixture.share(first, "p" + i, bytes));
+                fixture.add(second, bytes);
             }
-            scene.lab.run(5_000);
-            List<AttachmentLab.Watched> fetches = fetchAll(scene, fetcher, contents);
+            fixture.lab.run(5_000);
+            List<AttachmentLab.Watched> fetches = fetchAll(fixture, fetcher, contents);
             for (int fault = 0; fault < 3; fault++) {
-                scene.lab.run(random.nextInt(seed % 2 == 0 ? 60 : 2_000));
+                fixture.lab.run(random.nextInt(seed % 2 == 0 ? 60 : 2_000));
                 SimulatedPeer other = List.of(first, second, fetcher).get(random.nextInt(3));
-                scene.lab.network.cut(relay.address(), other.address());
-                scene.lab.run(random.nextInt(14_000));
-                scene.lab.network.healAll();
+                fixture.lab.network.cut(relay.address(), other.address());
+                fixture.lab.run(random.nextInt(14_000));
+                fixture.lab.network.healAll();
             }
 
-            runUntilFetched(scene, fetches);
+            runUntilFetched(fixture, fetches);
             for (Content content : contents) {
                 assertThat(read(fetcher, content.id())).isEqualTo(bytes((int) content.length()));
             }
-            assertNobodyWasAccused(scene.lab);
+            assertNobodyWasAccused(fixture.lab);
         }
     }
 
@@ -136,43 +136,43 @@ class ChannelThresholdTest {
 
     @Test
     void hundreds_of_fetches_at_once_do_not_end_the_session() {
-        AttachmentLab scene = new AttachmentLab();
-        SimulatedPeer owner = scene.peer();
-        SimulatedPeer fetcher = scene.peer(owner);
-        List<Content> thumbnails = shareMany(scene, owner, 300, 100);
+        AttachmentLab fixture = new AttachmentLab();
+        SimulatedPeer owner = fixture.peer();
+        SimulatedPeer fetcher = fixture.peer(owner);
+        List<Content> thumbnails = shareMany(fixture, owner, 300, 100);
 
-        runUntilFetched(scene, fetchAll(scene, fetcher, thumbnails));
-        assertNobodyWasAccused(scene.lab);
+        runUntilFetched(fixture, fetchAll(fixture, fetcher, thumbnails));
+        assertNobodyWasAccused(fixture.lab);
     }
 
     @Test
     void fetches_that_queue_on_a_slow_link_are_not_requested_again() {
-        AttachmentLab scene = new AttachmentLab(Lab.slow(100_000));
-        SimulatedPeer owner = scene.peer();
-        SimulatedPeer fetcher = scene.peer(owner);
-        List<Content> photos = shareMany(scene, owner, 30, 4 * CHUNK - 100);
+        AttachmentLab fixture = new AttachmentLab(Lab.slow(100_000));
+        SimulatedPeer owner = fixture.peer();
+        SimulatedPeer fetcher = fixture.peer(owner);
+        List<Content> photos = shareMany(fixture, owner, 30, 4 * CHUNK - 100);
 
-        runUntilFetched(scene, fetchAll(scene, fetcher, photos));
-        assertNobodyWasAccused(scene.lab);
-        assertThat(scene.flowedBytes()).isLessThan(31L * 4 * CHUNK);
+        runUntilFetched(fixture, fetchAll(fixture, fetcher, photos));
+        assertNobodyWasAccused(fixture.lab);
+        assertThat(fixture.flowedBytes()).isLessThan(31L * 4 * CHUNK);
     }
 
     @Test
     void any_number_of_private_references_do_not_hide_a_shared_one() {
-        AttachmentLab scene = new AttachmentLab();
-        SimulatedPeer owner = scene.peer();
-        SimulatedPeer fetcher = scene.peer(owner);
+        AttachmentLab fixture = new AttachmentLab();
+        SimulatedPeer owner = fixture.peer();
+        SimulatedPeer fetcher = fixture.peer(owner);
         Lab.process(owner)
                 .database()
                 .sync()
                 .restrictTo(new SyncScopes(new TreeMap<>(Map.of("drafts", SyncScope.LOCAL_PEER_ONLY))));
-        Content logo = scene.add(owner, bytes(100));
+        Content logo = fixture.add(owner, bytes(100));
         for (int i = 0; i < 101; i++) {
-            scene.refer(owner, "drafts", "d" + i, logo);
+            fixture.refer(owner, "drafts", "d" + i, logo);
         }
-        scene.refer(owner, "p", logo);
+        fixture.refer(owner, "p", logo);
 
-        runUntilFetched(scene, fetchAll(scene, fetcher, List.of(logo)));
+        runUntilFetched(fixture, fetchAll(fixture, fetcher, List.of(logo)));
     }
 
     @Test
@@ -197,31 +197,31 @@ class ChannelThresholdTest {
                 .with(ChannelThreshold.ATTACHMENT_ACCEPTED_OFFERS, 2)
                 .with(ChannelThreshold.ATTACHMENT_PARTIAL_CHUNKS, 1);
         try (Tuning.Scope scope = install(tuning)) {
-            ContentDeliveryTest.Scene scene = new ContentDeliveryTest.Scene(Lab.slow(20_000), Release.CURRENT);
-            List<SimulatedPeer> tills = List.of(scene.device(Permissions.ALL), scene.device(Permissions.ALL));
+            ContentDeliveryTest.Fixture fixture = new ContentDeliveryTest.Fixture(Lab.slow(20_000), Release.CURRENT);
+            List<SimulatedPeer> tills = List.of(fixture.device(Permissions.ALL), fixture.device(Permissions.ALL));
             List<Content> photos = IntStream.range(0, 10)
-                    .mapToObj(i -> scene.photos.share(tills.get(i % 2), "p" + i, bytes(CHUNK - i)))
+                    .mapToObj(i -> fixture.photos.share(tills.get(i % 2), "p" + i, bytes(CHUNK - i)))
                     .toList();
-            tills.forEach(till -> scene.connect(till, scene.server));
-            scene.lab.run(2_000);
-            scene.breakLinks(scene.server);
-            photos.forEach(photo -> tills.forEach(till -> scene.awaitDelivery(till, photo)));
+            tills.forEach(till -> fixture.connect(till, fixture.server));
+            fixture.lab.run(2_000);
+            fixture.breakLinks(fixture.server);
+            photos.forEach(photo -> tills.forEach(till -> fixture.awaitDelivery(till, photo)));
         }
     }
 
     @Test
     void a_fetch_that_the_server_has_given_up_as_stalled_resumes() {
         try (Tuning.Scope scope = install(ChannelThreshold.AUTO_FETCH_STALL_MS, 2_000)) {
-            ContentDeliveryTest.Scene scene = new ContentDeliveryTest.Scene(Lab.slow(100_000), Release.CURRENT);
-            SimulatedPeer till = scene.device(Permissions.ALL);
-            Content photo = scene.photos.share(till, bytes(10 * CHUNK));
-            scene.connect(till, scene.server);
-            scene.lab.run(3_000);
-            scene.lab.network.cut(till.address(), scene.server.address());
-            scene.lab.run(8_000);
-            scene.lab.network.healAll();
-            scene.awaitDelivery(till, photo);
-            assertThat(scene.photos.flowedBytes()).isLessThan(12L * CHUNK);
+            ContentDeliveryTest.Fixture fixture = new ContentDeliveryTest.Fixture(Lab.slow(100_000), Release.CURRENT);
+            SimulatedPeer till = fixture.device(Permissions.ALL);
+            Content photo = fixture.photos.share(till, bytes(10 * CHUNK));
+            fixture.connect(till, fixture.server);
+            fixture.lab.run(3_000);
+            fixture.lab.network.cut(till.address(), fixture.server.address());
+            fixture.lab.run(8_000);
+            fixture.lab.network.healAll();
+            fixture.awaitDelivery(till, photo);
+            assertThat(fixture.photos.flowedBytes()).isLessThan(12L * CHUNK);
         }
     }
 
@@ -231,13 +231,13 @@ class ChannelThresholdTest {
                 .with(ChannelThreshold.ATTACHMENT_LISTED_ROWS, 2)
                 .with(ChannelThreshold.ATTACHMENT_LISTED_DOCUMENTS, 2);
         try (Tuning.Scope scope = install(tuning)) {
-            AttachmentLab scene = new AttachmentLab();
-            SimulatedPeer peer = scene.peer();
+            AttachmentLab fixture = new AttachmentLab();
+            SimulatedPeer peer = fixture.peer();
             List<Content> lost = IntStream.range(1, 4)
                     .mapToObj(length -> AttachmentLab.elsewhere(bytes(length)))
                     .toList();
             for (int i = 0; i < 9; i++) {
-                scene.refer(peer, "p" + i, lost.get(i % 3));
+                fixture.refer(peer, "p" + i, lost.get(i % 3));
             }
             assertThat(attachments(peer).missing().count()).isEqualTo(3);
             assertThat(attachments(peer).missing().rows())
@@ -250,62 +250,62 @@ class ChannelThresholdTest {
     @Test
     void requests_beyond_the_queue_are_declined_and_made_again() {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_QUEUED_REQUESTS, 8)) {
-            AttachmentLab scene = new AttachmentLab();
-            SimulatedPeer owner = scene.peer();
-            SimulatedPeer fetcher = scene.peer(owner);
+            AttachmentLab fixture = new AttachmentLab();
+            SimulatedPeer owner = fixture.peer();
+            SimulatedPeer fetcher = fixture.peer(owner);
 
-            runUntilFetched(scene, fetchAll(scene, fetcher, shareMany(scene, owner, 12, 2 * CHUNK)));
-            assertNobodyWasAccused(scene.lab);
+            runUntilFetched(fixture, fetchAll(fixture, fetcher, shareMany(fixture, owner, 12, 2 * CHUNK)));
+            assertNobodyWasAccused(fixture.lab);
         }
     }
 
     @Test
     void wants_of_attachments_that_nobody_has_do_not_block_the_others() {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_PEER_WANTS, 2)) {
-            AttachmentLab scene = new AttachmentLab();
-            SimulatedPeer owner = scene.peer();
-            SimulatedPeer fetcher = scene.peer(owner);
+            AttachmentLab fixture = new AttachmentLab();
+            SimulatedPeer owner = fixture.peer();
+            SimulatedPeer fetcher = fixture.peer(owner);
             for (int i = 0; i < 3; i++) {
                 Content lost = AttachmentLab.elsewhere(bytes(i + 1));
-                scene.refer(owner, "lost" + i, lost);
-                scene.lab.run(1_000);
-                scene.fetch(fetcher, lost);
+                fixture.refer(owner, "lost" + i, lost);
+                fixture.lab.run(1_000);
+                fixture.fetch(fetcher, lost);
             }
 
-            runUntilFetched(scene, fetchAll(scene, fetcher, shareMany(scene, owner, 5, 100)));
+            runUntilFetched(fixture, fetchAll(fixture, fetcher, shareMany(fixture, owner, 5, 100)));
         }
     }
 
     @Test
     void a_relay_at_its_limit_takes_attachments_in_turns() {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_RELAYED_FETCHES, 1)) {
-            AttachmentLab scene = new AttachmentLab();
-            SimulatedPeer owner = scene.peer();
-            SimulatedPeer fetcher = scene.peer(scene.peer(owner));
+            AttachmentLab fixture = new AttachmentLab();
+            SimulatedPeer owner = fixture.peer();
+            SimulatedPeer fetcher = fixture.peer(fixture.peer(owner));
 
-            runUntilFetched(scene, fetchAll(scene, fetcher, shareMany(scene, owner, 3, 100)));
+            runUntilFetched(fixture, fetchAll(fixture, fetcher, shareMany(fixture, owner, 3, 100)));
         }
     }
 
     @Test
     void a_fetch_goes_on_after_its_want_has_expired_at_the_relay() {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_WANT_LIFETIME_MS, 3_000)) {
-            AttachmentLab scene = new AttachmentLab(Lab.slow(100_000));
-            SimulatedPeer owner = scene.peer();
-            SimulatedPeer fetcher = scene.peer(scene.peer(owner));
+            AttachmentLab fixture = new AttachmentLab(Lab.slow(100_000));
+            SimulatedPeer owner = fixture.peer();
+            SimulatedPeer fetcher = fixture.peer(fixture.peer(owner));
 
-            runUntilFetched(scene, fetchAll(scene, fetcher, shareMany(scene, owner, 1, 12 * CHUNK)));
-            assertNobodyWasAccused(scene.lab);
+            runUntilFetched(fixture, fetchAll(fixture, fetcher, shareMany(fixture, owner, 1, 12 * CHUNK)));
+            assertNobodyWasAccused(fixture.lab);
         }
     }
 
     @Test
     void an_attachment_beyond_the_largest_size_is_refused() {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_BYTES, 1_000)) {
-            AttachmentLab scene = new AttachmentLab();
-            SimulatedPeer peer = scene.peer();
-            assertThat(scene.add(peer, bytes(1_000)).length()).isEqualTo(1_000);
-            assertThatThrownBy(() -> scene.add(peer, bytes(1_001))).hasMessageContaining("at most 1000 bytes");
+            AttachmentLab fixture = new AttachmentLab();
+            SimulatedPeer peer = fixture.peer();
+            assertThat(fixture.add(peer, bytes(1_000)).length()).isEqualTo(1_000);
+            assertThatThrownBy(() -> fixture.add(peer, bytes(1_001))).hasMessageContaining("at most 1000 bytes");
         }
     }
 
@@ -315,13 +315,13 @@ class ChannelThresholdTest {
                 .with(ChannelThreshold.ATTACHMENT_GARBAGE_CANDIDATES, 2)
                 .with(ChannelThreshold.ATTACHMENT_SCAN_ROWS, 2);
         try (Tuning.Scope scope = install(tuning)) {
-            AttachmentLab scene = new AttachmentLab();
-            SimulatedPeer peer = scene.peer();
-            Content referenced = scene.share(peer, bytes(300_000));
+            AttachmentLab fixture = new AttachmentLab();
+            SimulatedPeer peer = fixture.peer();
+            Content referenced = fixture.share(peer, bytes(300_000));
             for (int i = 1; i <= 3; i++) {
-                attachments(peer).unpin(scene.add(peer, bytes(300_000 + i)).id());
+                attachments(peer).unpin(fixture.add(peer, bytes(300_000 + i)).id());
             }
-            scene.lab.run(45 * 60_000);
+            fixture.lab.run(45 * 60_000);
             assertThat(peer.blobs().names()).containsExactly(referenced.id().toString());
         }
     }
@@ -335,17 +335,17 @@ class ChannelThresholdTest {
     /** The first progress that a fetch reports when it is resumed after so many minutes, with a grace of an hour. */
     private static long bytesAtResumption(int minutes) {
         try (Tuning.Scope scope = install(ChannelThreshold.ATTACHMENT_PART_GRACE_MS, 3_600_000)) {
-            AttachmentLab scene = new AttachmentLab(Lab.slow(100_000));
-            SimulatedPeer owner = scene.peer();
-            SimulatedPeer fetcher = scene.peer(owner);
-            Content video = shareMany(scene, owner, 1, 20 * CHUNK).getFirst();
-            AttachmentLab.Watched abandoned = scene.fetch(fetcher, video);
-            runUntil(scene.lab, () -> abandoned.progress.size() >= 10);
+            AttachmentLab fixture = new AttachmentLab(Lab.slow(100_000));
+            SimulatedPeer owner = fixture.peer();
+            SimulatedPeer fetcher = fixture.peer(owner);
+            Content video = shareMany(fixture, owner, 1, 20 * CHUNK).getFirst();
+            AttachmentLab.Watched abandoned = fixture.fetch(fetcher, video);
+            runUntil(fixture.lab, () -> abandoned.progress.size() >= 10);
             fetcher.die(false);
-            scene.lab.start(fetcher, List.of(owner), ALL_PHOTOS);
-            scene.lab.run(minutes * 60_000L);
-            AttachmentLab.Watched resumed = scene.fetch(fetcher, video);
-            runUntilFetched(scene, List.of(resumed));
+            fixture.lab.start(fetcher, List.of(owner), ALL_PHOTOS);
+            fixture.lab.run(minutes * 60_000L);
+            AttachmentLab.Watched resumed = fixture.fetch(fetcher, video);
+            runUntilFetched(fixture, List.of(resumed));
             return resumed.progress.getFirst();
         }
     }
@@ -356,12 +356,12 @@ class ChannelThresholdTest {
                 .with(ChannelThreshold.ATTACHMENT_HASHING_WORKERS, 1)
                 .with(ChannelThreshold.ATTACHMENT_HASHING_BATCH_CHUNKS, 1);
         try (Tuning.Scope scope = install(tuning)) {
-            AttachmentLab scene = new AttachmentLab(Lab.slow(1_000_000_000));
-            SimulatedPeer owner = scene.peer();
-            SimulatedPeer fetcher = scene.peer(owner);
-            Content video = shareMany(scene, owner, 1, 40 * CHUNK).getFirst();
+            AttachmentLab fixture = new AttachmentLab(Lab.slow(1_000_000_000));
+            SimulatedPeer owner = fixture.peer();
+            SimulatedPeer fetcher = fixture.peer(owner);
+            Content video = shareMany(fixture, owner, 1, 40 * CHUNK).getFirst();
 
-            runUntilFetched(scene, fetchAll(scene, fetcher, List.of(video)));
+            runUntilFetched(fixture, fetchAll(fixture, fetcher, List.of(video)));
             assertThat(read(fetcher, video.id())).isEqualTo(bytes(40 * CHUNK));
         }
     }
@@ -426,21 +426,21 @@ class ChannelThresholdTest {
     }
 
     /** Attachments of slightly different lengths, whose documents have reached all peers. */
-    private static List<Content> shareMany(AttachmentLab scene, SimulatedPeer owner, int count, int length) {
+    private static List<Content> shareMany(AttachmentLab fixture, SimulatedPeer owner, int count, int length) {
         List<Content> contents = IntStream.range(0, count)
-                .mapToObj(i -> scene.share(owner, "p" + i, bytes(length + i)))
+                .mapToObj(i -> fixture.share(owner, "p" + i, bytes(length + i)))
                 .toList();
-        scene.lab.run(3_000);
+        fixture.lab.run(3_000);
         return contents;
     }
 
     private static List<AttachmentLab.Watched> fetchAll(
-            AttachmentLab scene, SimulatedPeer fetcher, List<Content> contents) {
-        return contents.stream().map(content -> scene.fetch(fetcher, content)).toList();
+            AttachmentLab fixture, SimulatedPeer fetcher, List<Content> contents) {
+        return contents.stream().map(content -> fixture.fetch(fetcher, content)).toList();
     }
 
-    private static void runUntilFetched(AttachmentLab scene, List<AttachmentLab.Watched> fetches) {
-        runUntil(scene.lab, () -> fetches.stream().allMatch(fetch -> fetch.completed != null));
+    private static void runUntilFetched(AttachmentLab fixture, List<AttachmentLab.Watched> fetches) {
+        runUntil(fixture.lab, () -> fetches.stream().allMatch(fetch -> fetch.completed != null));
     }
 
     private static void runUntil(Lab lab, BooleanSupplier isDone) {

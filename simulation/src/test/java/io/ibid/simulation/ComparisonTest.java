@@ -9,8 +9,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Once a day a receiver compares what it has with its supplier, so that whatever has gone wrong is mended. */
-class ComparisonTest extends SessionScene {
+/** Once a day a receiver compares what it has with its sender, so that whatever has gone wrong is fixed. */
+class ComparisonTest extends SessionFixture {
     private static final long HOUR_MS = 3_600_000;
 
     /** Where a device that was away stands is more than a day old. */

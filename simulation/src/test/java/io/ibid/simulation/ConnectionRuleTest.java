@@ -239,14 +239,14 @@ class ConnectionRuleTest {
 
     /** The two join at different peers, and discover the others only then. */
     private void joinApart(List<SimulatedPeer> crowd, SimulatedPeer a, SimulatedPeer b) {
-        SimulatedPeer door = crowd.stream()
+        SimulatedPeer accessor = crowd.stream()
                 .min(Comparator.comparing(peer -> neighbors(peer).size()))
                 .orElseThrow();
-        discover(a, List.of(door));
-        discover(b, List.of(door));
+        discover(a, List.of(accessor));
+        discover(b, List.of(accessor));
         lab.run(SETTLE_MS);
         assertThat(areLinked(a, b)).isFalse();
-        discover(a, List.of(door, b));
+        discover(a, List.of(accessor, b));
         lab.run(SETTLE_MS);
     }
 

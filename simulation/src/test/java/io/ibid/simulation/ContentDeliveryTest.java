@@ -46,16 +46,16 @@ class ContentDeliveryTest {
     private static final int PHOTO_BYTES = 300_000;
 
     /** A server that fetches attachments, and its devices. */
-    static final class Scene {
+    static final class Fixture {
         final AttachmentLab photos;
         final Lab lab;
         final SimulatedPeer server;
 
-        Scene() {
+        Fixture() {
             this(new Lab(), Release.CURRENT);
         }
 
-        Scene(Lab lab, Release release) {
+        Fixture(Lab lab, Release release) {
             this.lab = lab;
             this.photos = new AttachmentLab(lab);
             this.server = lab.peer(true);
@@ -168,101 +168,102 @@ class ContentDeliveryTest {
     @ParameterizedTest
     @EnumSource(Release.class)
     void an_evicted_photo_outlasts_collections_and_a_power_cut_and_goes_once_the_server_has_it(Release release) {
-        Scene scene = new Scene(new Lab(), release);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = scene.photos.share(till, bytes(PHOTO_BYTES));
-        scene.evict(till, "p");
+        Fixture fixture = new Fixture(new Lab(), release);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
+        fixture.evict(till, "p");
         till.die(true);
-        scene.start(till);
-        scene.lab.run(TWO_COLLECTIONS_MS);
+        fixture.start(till);
+        fixture.lab.run(TWO_COLLECTIONS_MS);
         assertThat(undelivered(till)).singleElement().satisfies(work -> {
             assertThat(work.isHidden()).isTrue();
             assertThat(work.bytes()).isEqualTo(PHOTO_BYTES);
         });
         assertSound(till);
 
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, photo);
-        scene.disconnect(till, scene.server);
-        scene.lab.run(TWO_COLLECTIONS_MS);
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
+        fixture.disconnect(till, fixture.server);
+        fixture.lab.run(TWO_COLLECTIONS_MS);
         assertThat(stores(till, photo)).isFalse();
     }
 
     @Test
     void a_photo_that_one_transaction_attaches_and_evicts_arrives() {
-        Scene scene = new Scene();
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = scene.photos.add(till, bytes(PHOTO_BYTES));
-        scene.lab.write(till, t -> {
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = fixture.photos.add(till, bytes(PHOTO_BYTES));
+        fixture.lab.write(till, t -> {
             t.insert(PHOTOS, order(photo), Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
             Lab.evict(t, PHOTOS, "p");
         });
         assertThat(undelivered(till)).hasSize(1);
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, photo);
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
     }
 
     @Test
     void the_synced_commit_waits_for_the_content_even_across_a_restart_of_the_server() {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        scene.connect(till, scene.server);
-        Content photo = scene.photos.share(till, bytes(1_000_000));
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        fixture.connect(till, fixture.server);
+        Content photo = fixture.photos.share(till, bytes(1_000_000));
         long commit = Lab.head(till);
-        scene.lab.run(5_000);
-        assertThat(Lab.knows(scene.server, PHOTOS, "p")).isTrue();
-        assertThat(scene.synced(till)).isLessThan(commit);
-        assertThat(attachments(scene.server).missing().rows()).singleElement().satisfies(row -> {
+        fixture.lab.run(5_000);
+        assertThat(Lab.knows(fixture.server, PHOTOS, "p")).isTrue();
+        assertThat(fixture.synced(till)).isLessThan(commit);
+        assertThat(attachments(fixture.server).missing().rows()).singleElement().satisfies(row -> {
             assertThat(row.get("_id")).isEqualTo(Value.of(photo.id().toString()));
             assertThat(row.get("documents").toString()).contains(PHOTOS);
         });
 
-        scene.evict(till, "p");
-        scene.server.die(true);
-        scene.startServer(scene.server, true);
-        scene.runUntil(() -> scene.synced(till) >= commit, 60_000);
-        assertThat(read(scene.server, photo.id())).isEqualTo(bytes(1_000_000));
-        assertThat(attachments(scene.server).missing().rows()).isEmpty();
+        fixture.evict(till, "p");
+        fixture.server.die(true);
+        fixture.startServer(fixture.server, true);
+        fixture.runUntil(() -> fixture.synced(till) >= commit, 60_000);
+        assertThat(read(fixture.server, photo.id())).isEqualTo(bytes(1_000_000));
+        assertThat(attachments(fixture.server).missing().rows()).isEmpty();
     }
 
     @Test
     void a_token_that_is_overwritten_or_deleted_here_holds_nothing_back() {
-        Scene scene = new Scene();
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content first = scene.photos.share(till, "p", bytes(100));
-        Content second = scene.photos.share(till, "p", bytes(200));
-        Content deleted = scene.photos.share(till, "q", bytes(300));
-        scene.lab.write(till, t -> Lab.delete(t, PHOTOS, "q"));
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content first = fixture.photos.share(till, "p", bytes(100));
+        Content second = fixture.photos.share(till, "p", bytes(200));
+        Content deleted = fixture.photos.share(till, "q", bytes(300));
+        fixture.lab.write(till, t -> Lab.delete(t, PHOTOS, "q"));
         assertThat(undelivered(till)).extracting(Undelivered::content).containsExactly(second.id());
 
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, second);
-        assertThat(stores(scene.server, first) || stores(scene.server, deleted)).isFalse();
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, second);
+        assertThat(stores(fixture.server, first) || stores(fixture.server, deleted))
+                .isFalse();
     }
 
     @Test
     void an_insert_of_the_evicted_id_does_not_drop_the_token() {
-        Scene scene = new Scene();
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = scene.photos.share(till, bytes(PHOTO_BYTES));
-        scene.lab.write(till, t -> {
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
+        fixture.lab.write(till, t -> {
             Lab.evict(t, PHOTOS, "p");
             Lab.insert(t, PHOTOS, "p", "note", "again");
         });
         assertThat(undelivered(till)).hasSize(1);
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, photo);
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
     }
 
     /** Delivers the document but not its content, and evicts it. */
-    private static Content leaveBehind(Scene scene, SimulatedPeer till, SimulatedPeer to, String id) {
-        Content photo = scene.photos.share(till, id, bytes(PHOTO_BYTES));
-        scene.connect(till, to);
-        scene.runUntil(() -> Lab.knows(to, PHOTOS, id), 5_000);
-        scene.lab.run(1_000);
-        scene.disconnect(till, to);
-        scene.evict(till, id);
-        assertThat(stores(scene.server, photo)).isFalse();
+    private static Content leaveBehind(Fixture fixture, SimulatedPeer till, SimulatedPeer to, String id) {
+        Content photo = fixture.photos.share(till, id, bytes(PHOTO_BYTES));
+        fixture.connect(till, to);
+        fixture.runUntil(() -> Lab.knows(to, PHOTOS, id), 5_000);
+        fixture.lab.run(1_000);
+        fixture.disconnect(till, to);
+        fixture.evict(till, id);
+        assertThat(stores(fixture.server, photo)).isFalse();
         assertThat(undelivered(till)).hasSize(1);
         return photo;
     }
@@ -270,57 +271,57 @@ class ContentDeliveryTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_content_whose_document_the_server_has_deleted_or_evicted_does_not_stay(boolean isDeleted) {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = leaveBehind(scene, till, scene.server, "p");
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = leaveBehind(fixture, till, fixture.server, "p");
         if (isDeleted) {
-            scene.lab.write(scene.server, t -> Lab.delete(t, PHOTOS, "p"));
+            fixture.lab.write(fixture.server, t -> Lab.delete(t, PHOTOS, "p"));
         } else {
-            scene.evict(scene.server, "p");
+            fixture.evict(fixture.server, "p");
         }
-        scene.connect(till, scene.server);
-        scene.runUntil(() -> undelivered(till).isEmpty(), 60_000);
-        assertThat(stores(scene.server, photo)).isEqualTo(!isDeleted);
+        fixture.connect(till, fixture.server);
+        fixture.runUntil(() -> undelivered(till).isEmpty(), 60_000);
+        assertThat(stores(fixture.server, photo)).isEqualTo(!isDeleted);
     }
 
     @Test
     void the_next_user_cannot_read_the_photo_and_still_delivers_it() {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Shops.of("north"));
-        Content photo = leaveBehind(scene, till, scene.server, "north/1");
-        scene.logIn(till, "b", Shops.of("south"));
-        scene.lab.run(1_000);
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Shops.of("north"));
+        Content photo = leaveBehind(fixture, till, fixture.server, "north/1");
+        fixture.logIn(till, "b", Shops.of("south"));
+        fixture.lab.run(1_000);
         assertThat(stores(till, photo)).isTrue();
         assertThat(read(till, photo.id())).isNull();
 
-        SimulatedPeer neighbour = scene.device(Shops.of("south"));
-        scene.connect(neighbour, till);
-        AttachmentLab.Watched fetch = scene.photos.fetch(neighbour, photo);
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, photo);
-        scene.runUntil(() -> !stores(till, photo), 1_000);
+        SimulatedPeer neighbour = fixture.device(Shops.of("south"));
+        fixture.connect(neighbour, till);
+        AttachmentLab.Watched fetch = fixture.photos.fetch(neighbour, photo);
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
+        fixture.runUntil(() -> !stores(till, photo), 1_000);
         assertThat(fetch.completed).isNull();
-        assertThat(scene.photos.flowedBytes(till, neighbour)).isZero();
-        assertThat(mayDownload(scene.server, Shops.of("north"), photo)).isTrue();
+        assertThat(fixture.photos.flowedBytes(till, neighbour)).isZero();
+        assertThat(mayDownload(fixture.server, Shops.of("north"), photo)).isTrue();
     }
 
     @Test
     void a_photo_of_the_former_user_holds_back_its_own_commit_and_none_of_the_next_user() {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Shops.of("north"));
-        Content photo = scene.photos.share(till, "north/1", bytes(1_000_000));
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Shops.of("north"));
+        Content photo = fixture.photos.share(till, "north/1", bytes(1_000_000));
         long ofFirst = Lab.head(till);
-        scene.connect(till, scene.server);
-        scene.lab.run(2_000);
-        scene.logIn(till, "b", Shops.of("north"));
-        scene.lab.run(100);
-        scene.lab.write(till, t -> Lab.insert(t, PHOTOS, "north/2", "note", "plain"));
+        fixture.connect(till, fixture.server);
+        fixture.lab.run(2_000);
+        fixture.logIn(till, "b", Shops.of("north"));
+        fixture.lab.run(100);
+        fixture.lab.write(till, t -> Lab.insert(t, PHOTOS, "north/2", "note", "plain"));
         long ofNext = Lab.head(till);
-        scene.runUntil(() -> scene.synced(till) >= ofNext, 3_000);
+        fixture.runUntil(() -> fixture.synced(till) >= ofNext, 3_000);
         assertThat(database(till).sync().status().isDelivered(ofFirst)).isFalse();
         assertThat(undelivered(till)).extracting(Undelivered::userId).containsExactly("a");
 
-        scene.awaitDelivery(till, photo);
+        fixture.awaitDelivery(till, photo);
         assertThat(database(till).sync().status().isDelivered(ofFirst)).isTrue();
     }
 
@@ -328,53 +329,53 @@ class ContentDeliveryTest {
     @CsvSource({"a, true", "b, true", "a, false"})
     void a_photo_whose_token_the_server_has_does_not_wait_for_a_later_change_that_cannot_be_sent(
             String editor, boolean isHiddenByLogin) {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Shops.of("north"));
-        Content photo = scene.photos.share(till, "north/1", bytes(PHOTO_BYTES));
-        scene.connect(till, scene.server);
-        scene.lab.run(2_000);
-        scene.disconnect(till, scene.server);
-        scene.logIn(till, editor, Shops.of("north"));
-        scene.lab.run(100);
-        scene.lab.write(till, t -> Lab.set(t, PHOTOS, "north/1", "note", "later"));
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Shops.of("north"));
+        Content photo = fixture.photos.share(till, "north/1", bytes(PHOTO_BYTES));
+        fixture.connect(till, fixture.server);
+        fixture.lab.run(2_000);
+        fixture.disconnect(till, fixture.server);
+        fixture.logIn(till, editor, Shops.of("north"));
+        fixture.lab.run(100);
+        fixture.lab.write(till, t -> Lab.set(t, PHOTOS, "north/1", "note", "later"));
         if (!isHiddenByLogin) {
-            scene.evict(till, "north/1");
+            fixture.evict(till, "north/1");
         }
-        scene.logIn(till, "a", Shops.of("south"));
-        scene.lab.run(100);
-        assertThat(stores(scene.server, photo)).isFalse();
+        fixture.logIn(till, "a", Shops.of("south"));
+        fixture.lab.run(100);
+        assertThat(stores(fixture.server, photo)).isFalse();
 
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, photo);
-        assertThat(Lab.field(scene.server, PHOTOS, "north/1", "note")).isEqualTo("nothing");
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
+        assertThat(Lab.field(fixture.server, PHOTOS, "north/1", "note")).isEqualTo("nothing");
     }
 
     @Test
     void a_photo_that_no_login_may_send_waits_for_its_author_or_goes_when_it_is_given_up() {
-        Scene scene = new Scene();
-        SimulatedPeer till = scene.device(Shops.of("north"));
-        Content kept = scene.photos.share(till, "north/1", bytes(100));
-        Content givenUp = scene.photos.share(till, "north/2", bytes(PHOTO_BYTES));
-        scene.logIn(till, "b", Shops.of("south"));
-        scene.connect(till, scene.server);
-        scene.lab.run(30_000);
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(Shops.of("north"));
+        Content kept = fixture.photos.share(till, "north/1", bytes(100));
+        Content givenUp = fixture.photos.share(till, "north/2", bytes(PHOTO_BYTES));
+        fixture.logIn(till, "b", Shops.of("south"));
+        fixture.connect(till, fixture.server);
+        fixture.lab.run(30_000);
         assertThat(undelivered(till)).hasSize(2).allMatch(work -> work.reason().equals(Undelivered.OTHER_USER));
-        assertThat(scene.photos.frames).isEmpty();
+        assertThat(fixture.photos.frames).isEmpty();
 
-        scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("north/2")), "a"));
-        scene.runUntil(() -> !stores(till, givenUp), 1_000);
-        scene.disconnect(till, scene.server);
-        scene.logIn(till, "a", Shops.of("north"));
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, kept);
+        fixture.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("north/2")), "a"));
+        fixture.runUntil(() -> !stores(till, givenUp), 1_000);
+        fixture.disconnect(till, fixture.server);
+        fixture.logIn(till, "a", Shops.of("north"));
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, kept);
     }
 
     @Test
     void a_content_that_has_outlived_its_document_can_be_given_up() {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = leaveBehind(scene, till, scene.server, "p");
-        scene.lab.write(
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = leaveBehind(fixture, till, fixture.server, "p");
+        fixture.lab.write(
                 till,
                 t -> t.giveUpContent(
                         PHOTOS, DocumentId.of(Value.of("p")), null, photo.id().toString()));
@@ -382,38 +383,38 @@ class ContentDeliveryTest {
     }
 
     /** The server has the document, and its photo is on its way. */
-    private static Content startUpload(Scene scene, SimulatedPeer till, String id) {
-        Content photo = scene.photos.share(till, id, bytes(1_500_000));
-        scene.connect(till, scene.server);
-        scene.lab.run(2_000);
-        scene.disconnect(till, scene.server);
-        assertThat(Lab.knows(scene.server, PHOTOS, id)).isTrue();
+    private static Content startUpload(Fixture fixture, SimulatedPeer till, String id) {
+        Content photo = fixture.photos.share(till, id, bytes(1_500_000));
+        fixture.connect(till, fixture.server);
+        fixture.lab.run(2_000);
+        fixture.disconnect(till, fixture.server);
+        assertThat(Lab.knows(fixture.server, PHOTOS, id)).isTrue();
         return photo;
     }
 
     @Test
     void giving_up_a_refused_change_keeps_a_photo_whose_token_the_server_has() {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = startUpload(scene, till, "p");
-        scene.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
-        scene.lab.write(till, t -> Lab.set(t, PHOTOS, "p", "note", "refused"));
-        scene.connect(till, scene.server);
-        scene.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = startUpload(fixture, till, "p");
+        fixture.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        fixture.lab.write(till, t -> Lab.set(t, PHOTOS, "p", "note", "refused"));
+        fixture.connect(till, fixture.server);
+        fixture.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
 
-        scene.lab.write(
+        fixture.lab.write(
                 till,
                 t -> assertThat(t.giveUpRefused(PHOTOS, DocumentId.of(Value.of("p"))))
                         .isTrue());
 
         assertThat(undelivered(till)).hasSize(1);
-        scene.awaitDelivery(till, photo);
+        fixture.awaitDelivery(till, photo);
     }
 
-    private static void dropToken(Scene scene, SimulatedPeer till, String how) {
+    private static void dropToken(Fixture fixture, SimulatedPeer till, String how) {
         switch (how) {
-            case "delete" -> scene.lab.write(till, t -> Lab.delete(t, PHOTOS, "p"));
-            case "overwrite" -> scene.photos.share(till, "p", bytes(100));
+            case "delete" -> fixture.lab.write(till, t -> Lab.delete(t, PHOTOS, "p"));
+            case "overwrite" -> fixture.photos.share(till, "p", bytes(100));
             default -> throw new AssertionError(how);
         }
     }
@@ -421,67 +422,67 @@ class ContentDeliveryTest {
     @ParameterizedTest
     @ValueSource(strings = {"delete", "overwrite"})
     void a_photo_arrives_although_a_change_that_is_refused_and_given_up_has_dropped_its_token(String how) {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = startUpload(scene, till, "p");
-        scene.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
-        dropToken(scene, till, how);
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = startUpload(fixture, till, "p");
+        fixture.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        dropToken(fixture, till, how);
         till.die(true);
-        scene.start(till);
-        scene.lab.run(TWO_COLLECTIONS_MS);
-        scene.connect(till, scene.server);
-        scene.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
+        fixture.start(till);
+        fixture.lab.run(TWO_COLLECTIONS_MS);
+        fixture.connect(till, fixture.server);
+        fixture.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
 
-        scene.lab.write(till, t -> Lab.giveUpRefused(t, PHOTOS, "p"));
+        fixture.lab.write(till, t -> Lab.giveUpRefused(t, PHOTOS, "p"));
 
-        scene.awaitDelivery(till, photo);
+        fixture.awaitDelivery(till, photo);
         assertSound(till);
     }
 
     @ParameterizedTest
     @CsvSource({"delete, CURRENT", "overwrite, CURRENT", "delete, V0_2_0", "overwrite, V0_2_0"})
     void a_content_goes_when_the_change_that_has_dropped_its_token_is_delivered(String how, Release release) {
-        Scene scene = new Scene(Lab.slow(100_000), release);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = startUpload(scene, till, "p");
-        dropToken(scene, till, how);
+        Fixture fixture = new Fixture(Lab.slow(100_000), release);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = startUpload(fixture, till, "p");
+        dropToken(fixture, till, how);
         long commit = Lab.head(till);
         assertThat(undelivered(till)).extracting(Undelivered::content).contains(photo.id());
 
-        scene.connect(till, scene.server);
-        scene.runUntil(() -> undelivered(till).isEmpty() && scene.synced(till) >= commit, 10_000);
+        fixture.connect(till, fixture.server);
+        fixture.runUntil(() -> undelivered(till).isEmpty() && fixture.synced(till) >= commit, 10_000);
 
-        assertThat(stores(scene.server, photo)).isFalse();
+        assertThat(stores(fixture.server, photo)).isFalse();
     }
 
     @Test
     void giving_up_a_refused_change_drops_the_photo_that_it_added() {
-        Scene scene = new Scene();
-        SimulatedPeer till = scene.device(SimulatedAuthority.permit(PHOTOS, "true", "false"));
-        scene.photos.share(till, bytes(100));
-        scene.connect(till, scene.server);
-        scene.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(SimulatedAuthority.permit(PHOTOS, "true", "false"));
+        fixture.photos.share(till, bytes(100));
+        fixture.connect(till, fixture.server);
+        fixture.runUntil(() -> !Shops.notSynced(till).isEmpty(), 5_000);
 
-        scene.lab.write(till, t -> Lab.giveUpRefused(t, PHOTOS, "p"));
+        fixture.lab.write(till, t -> Lab.giveUpRefused(t, PHOTOS, "p"));
 
         assertThat(undelivered(till)).isEmpty();
     }
 
     @Test
     void a_photo_goes_only_with_the_work_of_its_author_even_two_users_later() {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = startUpload(scene, till, "p");
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = startUpload(fixture, till, "p");
         for (String user : List.of("b", "c")) {
-            scene.logIn(till, user, Permissions.ALL);
-            scene.lab.run(100);
+            fixture.logIn(till, user, Permissions.ALL);
+            fixture.lab.run(100);
         }
-        scene.lab.write(till, t -> Lab.set(t, PHOTOS, "p", "note", "of c"));
+        fixture.lab.write(till, t -> Lab.set(t, PHOTOS, "p", "note", "of c"));
 
-        scene.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), "c"));
+        fixture.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), "c"));
         assertThat(undelivered(till)).extracting(Undelivered::userId).containsExactly("a");
 
-        scene.lab.write(
+        fixture.lab.write(
                 till,
                 t -> t.giveUpContent(
                         PHOTOS, DocumentId.of(Value.of("p")), "a", photo.id().toString()));
@@ -490,144 +491,144 @@ class ContentDeliveryTest {
 
     @Test
     void a_former_users_copy_of_a_document_holds_back_no_photo_that_the_next_user_adds_to_it() {
-        Scene scene = new Scene();
-        scene.photos.share(scene.server, "other", bytes(100)); // so the server fetches nothing by itself
-        SimulatedPeer till = scene.device(Shops.of("south"));
-        scene.lab.write(till, t -> Lab.insert(t, PHOTOS, "north/1", "note", "refused"));
-        scene.logIn(till, "b", Shops.of("north"));
-        scene.lab.run(100);
-        scene.photos.share(till, "north/1", bytes(100));
+        Fixture fixture = new Fixture();
+        fixture.photos.share(fixture.server, "other", bytes(100)); // so the server fetches nothing by itself
+        SimulatedPeer till = fixture.device(Shops.of("south"));
+        fixture.lab.write(till, t -> Lab.insert(t, PHOTOS, "north/1", "note", "refused"));
+        fixture.logIn(till, "b", Shops.of("north"));
+        fixture.lab.run(100);
+        fixture.photos.share(till, "north/1", bytes(100));
         long commit = Lab.head(till);
 
-        scene.connect(till, scene.server);
-        scene.lab.run(5_000);
+        fixture.connect(till, fixture.server);
+        fixture.lab.run(5_000);
 
         assertThat(undelivered(till)).isEmpty();
-        assertThat(scene.synced(till)).isGreaterThanOrEqualTo(commit);
+        assertThat(fixture.synced(till)).isGreaterThanOrEqualTo(commit);
     }
 
     @Test
     void a_token_that_one_transaction_gives_up_and_writes_again_stays_undelivered() {
-        Scene scene = new Scene();
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = scene.photos.share(till, bytes(100));
-        scene.lab.write(till, t -> {
+        Fixture fixture = new Fixture();
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = fixture.photos.share(till, bytes(100));
+        fixture.lab.write(till, t -> {
             t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), null);
             t.insert(PHOTOS, order(photo), Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
         });
         assertThat(undelivered(till)).hasSize(1);
-        scene.evict(till, "p");
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, photo);
+        fixture.evict(till, "p");
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
     }
 
     @Test
     void a_dropped_token_holds_back_no_commit_of_a_login_that_may_not_learn_of_that() {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Shops.of("north"));
-        leaveBehind(scene, till, scene.server, "north/1");
-        scene.lab.write(scene.server, t -> Lab.delete(t, PHOTOS, "north/1"));
-        scene.logIn(till, "a", Shops.of("south"));
-        scene.connect(till, scene.server);
-        scene.lab.run(3_000);
-        assertThat(scene.synced(till)).isEqualTo(Lab.head(till));
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Shops.of("north"));
+        leaveBehind(fixture, till, fixture.server, "north/1");
+        fixture.lab.write(fixture.server, t -> Lab.delete(t, PHOTOS, "north/1"));
+        fixture.logIn(till, "a", Shops.of("south"));
+        fixture.connect(till, fixture.server);
+        fixture.lab.run(3_000);
+        assertThat(fixture.synced(till)).isEqualTo(Lab.head(till));
         assertThat(undelivered(till)).hasSize(1);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"V0_2_0", "CURRENT"})
     void a_login_that_may_only_write_delivers_all_photos(Release release) {
-        Scene scene = new Scene(new Lab(), release);
-        SimulatedPeer till = scene.device(Shops.of("north"));
+        Fixture fixture = new Fixture(new Lab(), release);
+        SimulatedPeer till = fixture.device(Shops.of("north"));
         List<Content> photos = IntStream.of(20_000, PHOTO_BYTES, 3_000_000)
-                .mapToObj(length -> scene.photos.share(till, "north/" + length, bytes(length)))
+                .mapToObj(length -> fixture.photos.share(till, "north/" + length, bytes(length)))
                 .toList();
-        scene.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, Shops.rule("south"), Shops.rule("north")));
-        scene.connect(till, scene.server);
+        fixture.logIn(till, "a", SimulatedAuthority.permit(PHOTOS, Shops.rule("south"), Shops.rule("north")));
+        fixture.connect(till, fixture.server);
         for (Content photo : photos) {
-            scene.awaitDelivery(till, photo);
-            scene.runUntil(() -> !stores(till, photo), 20_000);
-            assertThat(mayDownload(scene.server, Shops.of("north"), photo)).isTrue();
+            fixture.awaitDelivery(till, photo);
+            fixture.runUntil(() -> !stores(till, photo), 20_000);
+            assertThat(mayDownload(fixture.server, Shops.of("north"), photo)).isTrue();
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void a_photo_passes_two_relays_that_have_evicted_its_document(boolean knowsServer) {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer gateway = scene.device(Shops.of("north"));
-        SimulatedPeer relay = scene.device(Shops.of("north"));
-        SimulatedPeer till = scene.lab.peer(false);
-        scene.logIn(till, "a", Shops.of("north"));
-        scene.lab.start(till, List.of());
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer gateway = fixture.device(Shops.of("north"));
+        SimulatedPeer relay = fixture.device(Shops.of("north"));
+        SimulatedPeer till = fixture.lab.peer(false);
+        fixture.logIn(till, "a", Shops.of("north"));
+        fixture.lab.start(till, List.of());
         if (knowsServer) {
             database(till).sync().deliveries().expectServer();
         }
         for (SimulatedPeer peer : List.of(gateway, relay, till)) {
             database(peer).presence().introduce(new PeerDescription(peer.address(), "Linux", "1", "{}"));
         }
-        scene.lab.subscribe(gateway, ALL_PHOTOS);
-        scene.lab.subscribe(relay, ALL_PHOTOS);
-        scene.connect(relay, gateway);
-        scene.connect(gateway, scene.server);
-        Content photo = leaveBehind(scene, till, relay, "north/1");
-        scene.runUntil(() -> Lab.knows(scene.server, PHOTOS, "north/1"), 5_000);
+        fixture.lab.subscribe(gateway, ALL_PHOTOS);
+        fixture.lab.subscribe(relay, ALL_PHOTOS);
+        fixture.connect(relay, gateway);
+        fixture.connect(gateway, fixture.server);
+        Content photo = leaveBehind(fixture, till, relay, "north/1");
+        fixture.runUntil(() -> Lab.knows(fixture.server, PHOTOS, "north/1"), 5_000);
         for (SimulatedPeer peer : List.of(relay, gateway)) {
-            scene.lab.unsubscribe(peer, ALL_PHOTOS);
-            scene.evict(peer, "north/1");
+            fixture.lab.unsubscribe(peer, ALL_PHOTOS);
+            fixture.evict(peer, "north/1");
         }
-        scene.lab.run(200_000);
+        fixture.lab.run(200_000);
 
-        scene.connect(till, relay);
-        scene.awaitDelivery(till, photo);
-        assertThat(mayDownload(scene.server, Shops.of("north"), photo)).isTrue();
-        scene.runUntil(
+        fixture.connect(till, relay);
+        fixture.awaitDelivery(till, photo);
+        assertThat(mayDownload(fixture.server, Shops.of("north"), photo)).isTrue();
+        fixture.runUntil(
                 () -> undelivered(relay).isEmpty() && undelivered(gateway).isEmpty(), 20_000);
     }
 
     @Test
     void without_a_server_a_peer_takes_the_content_of_an_evicted_document_and_answers_for_it() {
-        Scene scene = new Scene();
-        SimulatedPeer kitchen = scene.device(Permissions.ALL);
-        scene.lab.subscribe(kitchen, ALL_PHOTOS);
-        SimulatedPeer till = scene.photos.peer(kitchen);
-        Content photo = scene.photos.share(till, bytes(PHOTO_BYTES));
-        scene.lab.run(30_000);
+        Fixture fixture = new Fixture();
+        SimulatedPeer kitchen = fixture.device(Permissions.ALL);
+        fixture.lab.subscribe(kitchen, ALL_PHOTOS);
+        SimulatedPeer till = fixture.photos.peer(kitchen);
+        Content photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
+        fixture.lab.run(30_000);
         assertThat(stores(kitchen, photo)).isFalse();
 
-        scene.lab.unsubscribe(till, ALL_PHOTOS);
-        scene.evict(till, "p");
-        scene.runUntil(() -> undelivered(till).isEmpty(), 20_000);
+        fixture.lab.unsubscribe(till, ALL_PHOTOS);
+        fixture.evict(till, "p");
+        fixture.runUntil(() -> undelivered(till).isEmpty(), 20_000);
         till.die(false);
         assertThat(undelivered(kitchen)).hasSize(1);
-        scene.connect(kitchen, scene.server);
-        scene.awaitDelivery(kitchen, photo);
+        fixture.connect(kitchen, fixture.server);
+        fixture.awaitDelivery(kitchen, photo);
     }
 
     @Test
     void a_regional_server_keeps_what_its_upstream_lacks() {
-        Scene scene = new Scene();
-        SimulatedPeer region = scene.lab.peer(true);
+        Fixture fixture = new Fixture();
+        SimulatedPeer region = fixture.lab.peer(true);
         region.isRegional = true;
         region.logIn(Grant.SERVER);
-        scene.startServer(region, true);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        scene.connect(till, region);
-        Content photo = scene.photos.share(till, bytes(PHOTO_BYTES));
-        scene.runUntil(() -> undelivered(till).isEmpty(), 5_000);
+        fixture.startServer(region, true);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        fixture.connect(till, region);
+        Content photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
+        fixture.runUntil(() -> undelivered(till).isEmpty(), 5_000);
         till.die(false);
-        scene.evict(region, "p");
+        fixture.evict(region, "p");
         assertThat(undelivered(region)).hasSize(1);
 
-        scene.connect(region, scene.server);
-        scene.awaitDelivery(region, photo);
+        fixture.connect(region, fixture.server);
+        fixture.awaitDelivery(region, photo);
     }
 
     @Test
     void a_folder_without_entries_is_audited_when_it_opens() {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = scene.photos.share(till, bytes(PHOTO_BYTES));
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
         till.die(false);
         Batch earlierFormat = new Batch();
         try (Snapshot snapshot = till.disk().snapshot();
@@ -641,33 +642,33 @@ class ContentDeliveryTest {
         }
         till.disk().write(earlierFormat);
 
-        scene.start(till);
-        scene.evict(till, "p");
+        fixture.start(till);
+        fixture.evict(till, "p");
         assertThat(undelivered(till)).hasSize(1);
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, photo);
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
     }
 
     @Test
     void a_server_with_another_store_gets_a_delivered_content_again() {
-        Scene scene = new Scene(Lab.slow(100_000), Release.CURRENT);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        Content photo = scene.photos.share(till, bytes(PHOTO_BYTES));
-        scene.connect(till, scene.server);
-        scene.awaitDelivery(till, photo);
-        scene.disconnect(till, scene.server);
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        Content photo = fixture.photos.share(till, bytes(PHOTO_BYTES));
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
+        fixture.disconnect(till, fixture.server);
         till.die(false);
-        scene.start(till);
-        scene.lab.run(100);
+        fixture.start(till);
+        fixture.lab.run(100);
         assertThat(undelivered(till)).isEmpty();
 
-        SimulatedPeer restored = scene.lab.peer(true);
+        SimulatedPeer restored = fixture.lab.peer(true);
         restored.logIn(Grant.SERVER);
-        scene.startServer(restored, true);
-        scene.connect(till, restored);
-        scene.runUntil(() -> Lab.knows(restored, PHOTOS, "p"), 5_000);
-        scene.evict(till, "p");
-        scene.runUntil(() -> stores(restored, photo), 20_000);
+        fixture.startServer(restored, true);
+        fixture.connect(till, restored);
+        fixture.runUntil(() -> Lab.knows(restored, PHOTOS, "p"), 5_000);
+        fixture.evict(till, "p");
+        fixture.runUntil(() -> stores(restored, photo), 20_000);
     }
 
     @Tag("slow")
@@ -680,20 +681,20 @@ class ContentDeliveryTest {
     })
     void a_download_over_a_breaking_link_costs_little_more_than_its_content(
             int bytesPerSecond, int breaksEveryMs, int relays, int length) {
-        Scene scene = new Scene(Lab.slow(bytesPerSecond), Release.CURRENT);
-        Content photo = scene.photos.share(scene.server, bytes(length));
-        SimulatedPeer next = relays == 0 ? scene.server : scene.photos.peer(scene.server);
-        SimulatedPeer viewer = scene.photos.peer(next);
-        scene.runUntil(() -> Lab.knows(viewer, PHOTOS, "p"), 10_000);
+        Fixture fixture = new Fixture(Lab.slow(bytesPerSecond), Release.CURRENT);
+        Content photo = fixture.photos.share(fixture.server, bytes(length));
+        SimulatedPeer next = relays == 0 ? fixture.server : fixture.photos.peer(fixture.server);
+        SimulatedPeer viewer = fixture.photos.peer(next);
+        fixture.runUntil(() -> Lab.knows(viewer, PHOTOS, "p"), 10_000);
 
-        AttachmentLab.Watched fetch = scene.photos.fetch(viewer, photo);
+        AttachmentLab.Watched fetch = fixture.photos.fetch(viewer, photo);
         long limitMs = (2L * length + (long) relays * CHUNK) * 1_000 / bytesPerSecond + 30_000;
         for (long ms = 0; ms < limitMs && fetch.completed == null; ms += breaksEveryMs) {
-            scene.lab.run(breaksEveryMs);
-            scene.breakLinks(next);
+            fixture.lab.run(breaksEveryMs);
+            fixture.breakLinks(next);
         }
         assertThat(read(viewer, photo.id())).isEqualTo(bytes(length));
-        assertThat(scene.photos.flowed.values()).allMatch(bytes -> bytes < length * 13L / 10);
+        assertThat(fixture.photos.flowed.values()).allMatch(bytes -> bytes < length * 13L / 10);
     }
 
     @Tag("slow")
@@ -711,31 +712,31 @@ class ContentDeliveryTest {
     })
     void a_slow_or_breaking_link_carries_little_more_than_the_contents(
             int bytesPerSecond, int breaksEveryMs, int relays, int count, int length) {
-        Scene scene = new Scene(Lab.slow(bytesPerSecond), Release.CURRENT);
-        SimulatedPeer till = scene.device(Permissions.ALL);
-        SimulatedPeer next = relays == 0 ? scene.server : scene.device(Permissions.ALL);
+        Fixture fixture = new Fixture(Lab.slow(bytesPerSecond), Release.CURRENT);
+        SimulatedPeer till = fixture.device(Permissions.ALL);
+        SimulatedPeer next = relays == 0 ? fixture.server : fixture.device(Permissions.ALL);
         if (relays > 0) {
-            scene.lab.subscribe(next, ALL_PHOTOS);
-            scene.connect(next, scene.server);
+            fixture.lab.subscribe(next, ALL_PHOTOS);
+            fixture.connect(next, fixture.server);
         }
         List<Content> photos = IntStream.range(0, count)
-                .mapToObj(i -> scene.photos.share(till, "p" + i, bytes(length - i)))
+                .mapToObj(i -> fixture.photos.share(till, "p" + i, bytes(length - i)))
                 .toList();
-        IntStream.range(0, count).forEach(i -> scene.evict(till, "p" + i));
+        IntStream.range(0, count).forEach(i -> fixture.evict(till, "p" + i));
         long[] sent = new long[1];
-        scene.lab.network.addTap((from, to, frame) -> sent[0] += from.equals(till.address()) ? frame.length : 0);
+        fixture.lab.network.addTap((from, to, frame) -> sent[0] += from.equals(till.address()) ? frame.length : 0);
 
-        scene.connect(till, next);
+        fixture.connect(till, next);
         long total = (long) count * length;
         long limitMs = (2 * total + (long) relays * CHUNK) * 1_000 / bytesPerSecond + 30_000;
         for (long ms = 0; ms < limitMs && !undelivered(till).isEmpty(); ms += 1_000) {
-            scene.lab.run(1_000);
+            fixture.lab.run(1_000);
             if (breaksEveryMs > 0 && ms > 0 && ms % breaksEveryMs == 0) {
-                scene.breakLinks(next);
+                fixture.breakLinks(next);
             }
         }
         assertThat(undelivered(till)).isEmpty();
-        assertThat(photos).allMatch(photo -> stores(scene.server, photo));
+        assertThat(photos).allMatch(photo -> stores(fixture.server, photo));
         assertThat(sent[0]).isLessThan(total * 13 / 10);
     }
 }

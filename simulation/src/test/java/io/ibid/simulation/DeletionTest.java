@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Deletions find those who want a part of a collection only, by what the tombstone still tells of the document. */
-class DeletionTest extends SessionScene {
+class DeletionTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 
     private SimulatedPeer friend;

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Any number of documents may leave a query. The receiver gets each once more, so that it keeps no outdated copy. */
-class DepartureTest extends SessionScene {
+class DepartureTest extends SessionFixture {
     private static final String OPEN = "SELECT * FROM `orders` WHERE `orders`.`open` = 1";
     private static final String OPEN_TODAY = OPEN + " AND `orders`.`day` = 2";
 

@@ -20,7 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Evictions that meet a unit in flight. */
-class EvictionRacesTest extends SessionScene {
+class EvictionRacesTest extends SessionFixture {
 
     private static final String BLUE = "SELECT * FROM cars WHERE color = 'blue'";
 

@@ -49,10 +49,10 @@ class FanoutTest {
         return Lab.process(server).database().sync();
     }
 
-    /** How often a session was given a commit during the scene. */
-    private long deliveriesWhile(Runnable scene) {
+    /** How often a session was given a commit during the scenario. */
+    private long deliveriesWhile(Runnable scenario) {
         long before = engine().commitDeliveries();
-        scene.run();
+        scenario.run();
         lab.run(100);
         return engine().commitDeliveries() - before;
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tombstones that nobody needs any more, over days of virtual time. */
-class ForgettingTest extends SessionScene {
+class ForgettingTest extends SessionFixture {
     private static final long DAY_MS = 24 * 3_600_000L;
 
     private static boolean knows(SimulatedPeer peer, String id) {
@@ -76,7 +76,7 @@ class ForgettingTest extends SessionScene {
         assertThat(Lab.field(b, "cars", "today", "day")).isEqualTo("9");
     }
 
-    /** Its partner has forgotten the deletion and takes the old document for a new one; but the server has not. */
+    /** Its remote peer has forgotten the deletion and takes the old document for a new one; but the server has not. */
     @Test
     @Tag("slow")
     void who_was_away_too_long_hears_of_a_deletion_by_way_of_the_server() {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A document may grow beyond what one entry can carry: many devices write the same field offline, and all of it is kept. */
-class GiantTest extends SessionScene {
+class GiantTest extends SessionFixture {
     private static final int DEVICES = 5;
 
     @BeforeEach
@@ -44,7 +44,7 @@ class GiantTest extends SessionScene {
     }
 
     @Test
-    void the_partner_is_led_past_it_only_when_a_crash_cannot_make_the_supplier_forget_that() {
+    void the_remote_peer_is_led_past_it_only_when_a_crash_cannot_make_the_sender_forget_that() {
         lab.sent.clear();
         for (int i = 0; i < 2_000; i++) { // they keep the note waiting
             Lab.process(server).database().writer().submit(head -> Change.NOTHING, ignored -> {});

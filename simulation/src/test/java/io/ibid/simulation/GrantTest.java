@@ -435,7 +435,7 @@ class GrantTest {
     @Test
     void the_login_scenario_of_the_simulator_violates_no_invariant() {
         for (int seed = 1; seed <= 3; seed++) {
-            World.Report report = Worlds.logins(seed);
+            SimulationRun.Report report = SimulationRuns.logins(seed);
             assertThat(report.violation()).as(report.toString()).isNull();
         }
     }

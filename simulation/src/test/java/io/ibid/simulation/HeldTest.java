@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Documents that leave a query while its subscriber does not look: nobody has watched them go, so he is asked what he holds. */
-class HeldTest extends SessionScene {
+class HeldTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 
     /** A device that has one blue car of the server and is away. */
@@ -72,7 +72,7 @@ class HeldTest extends SessionScene {
     }
 
     @Test
-    void a_supplier_that_is_overrun_by_commits_stops_watching_them_and_asks() {
+    void a_sender_that_is_overrun_by_commits_stops_watching_them_and_asks() {
         lab = Lab.crowded();
         server = lab.peer(true);
         device = lab.peer(false);
@@ -101,7 +101,7 @@ class HeldTest extends SessionScene {
         assertThat(color("c")).isEqualTo("nothing");
     }
 
-    /** What the world is like without the rule. */
+    /** What the run is like without the rule. */
     @Test
     void without_the_question_the_old_version_stays_for_ever() {
         lab = new Lab(Ablation.of(Ablation.Switch.NOHELD));
@@ -211,7 +211,7 @@ class HeldTest extends SessionScene {
     }
 
     @Test
-    void one_filter_serves_as_long_as_the_partner_catches_up() {
+    void one_filter_serves_as_long_as_the_remote_peer_catches_up() {
         manyCars(100, 12_000);
         deviceBack();
         lab.run(5_000);

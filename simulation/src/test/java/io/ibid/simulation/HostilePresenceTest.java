@@ -171,10 +171,10 @@ class HostilePresenceTest {
                 .toByteArray();
     }
 
-    private long presenceBytesDuring(Runnable scene) {
+    private long presenceBytesDuring(Runnable scenario) {
         long[] bytes = new long[1];
         lab.network.tap((from, to, frame) -> bytes[0] += frame[0] == ChannelId.PRESENCE.number() ? frame.length : 0);
-        scene.run();
+        scenario.run();
         return bytes[0];
     }
 

@@ -36,7 +36,7 @@ class IndexingTest {
     private final SimulatedPeer peer = lab.peer(false);
     private final List<String> outcomes = new ArrayList<>();
 
-    /** A failing disk is a scene here; its log would fill pages. */
+    /** A failing disk is a scenario here; its log would fill pages. */
     @BeforeAll
     static void be_quiet() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 
-/** The application changes its mind, or the link breaks, while a certain message is under way: what storms have found, one by one. */
-class InterruptionTest extends SessionScene {
+/** The application changes its mind, or the link breaks, while a certain message is in flight: what storms have found, one by one. */
+class InterruptionTest extends SessionFixture {
     private static final String BIKES = "SELECT * FROM `bikes`";
     private static final String BOATS = "SELECT * FROM `boats`";
 
@@ -95,7 +95,7 @@ class InterruptionTest extends SessionScene {
     }
 
     @Test
-    void a_download_does_not_go_on_behind_the_documents_of_a_query_that_was_being_compared() {
+    void a_backfill_does_not_go_on_behind_the_documents_of_a_query_that_was_being_compared() {
         lab = Lab.slow(1_000_000);
         strangers();
         putManyBikes();
@@ -133,7 +133,7 @@ class InterruptionTest extends SessionScene {
     }
 
     @Test
-    void a_document_that_was_evicted_on_its_way_to_a_partner_comes_back_in_a_later_session() {
+    void a_document_that_was_evicted_on_its_way_to_a_remote_peer_comes_back_in_a_later_session() {
         server = lab.deviceWithSlowDisk();
         device = lab.peer(false);
         lab.start(server, List.of(), CARS);
@@ -172,7 +172,7 @@ class InterruptionTest extends SessionScene {
     }
 
     @Test
-    void a_new_session_does_not_confirm_what_a_download_has_still_to_bring() {
+    void a_new_session_does_not_confirm_what_a_backfill_has_still_to_bring() {
         lab = Lab.slow(100_000);
         connect();
         putManyBikes();

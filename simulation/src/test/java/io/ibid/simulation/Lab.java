@@ -31,7 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** A quiet little world for scripted scenes: peers that do what the test says, on links of one millisecond, with every frame on record. */
+/** A quiet little run for scripted scenarios: peers that do what the test says, on links of one millisecond, with every frame on record. */
 final class Lab {
     private static final int LENGTH_BYTES = 4;
 
@@ -83,12 +83,12 @@ final class Lab {
         return new Lab(ablation, Machine.quick(8 << 20, 1 << 20, 256 << 20).slow(bytesPerSecond), 500);
     }
 
-    /** With frames that are under way for some tens of milliseconds, and now and then for up to half a second. */
+    /** With frames that are in flight for some tens of milliseconds, and now and then for up to half a second. */
     static Lab distant() {
         return new Lab(Ablation.NONE, Machine.quick(8 << 20, 1 << 20, 256 << 20), 500_000);
     }
 
-    /** Likewise, and first downloads are shown as they come. */
+    /** Likewise, and first backfills are shown as they come. */
     static Lab showing(long bytesPerSecond) {
         return new Lab(
                 Ablation.NONE,
@@ -292,9 +292,9 @@ final class Lab {
     }
 
     /** Forgets what is on record, runs, and gives the bytes of both directions since. */
-    int bytesWhile(Runnable scene) {
+    int bytesWhile(Runnable scenario) {
         sent.clear();
-        scene.run();
+        scenario.run();
         return sent.stream().mapToInt(Sent::bytes).sum();
     }
 

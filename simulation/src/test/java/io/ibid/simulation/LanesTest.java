@@ -16,12 +16,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A long download beside what is up to date already: neither holds up the other. */
-class LanesTest extends SessionScene {
+/** A long backfill beside what is up to date already: neither holds up the other. */
+class LanesTest extends SessionFixture {
     private static final String BIKES = "SELECT * FROM `bikes`";
     private static final String BOATS = "SELECT * FROM `boats`";
 
-    /** So that a download takes its time. */
+    /** So that a backfill takes its time. */
     private void slowly() {
         lab = Lab.slow(1_000_000);
     }
@@ -43,7 +43,7 @@ class LanesTest extends SessionScene {
     }
 
     @Test
-    void changes_of_complete_queries_arrive_in_the_middle_of_a_download() {
+    void changes_of_complete_queries_arrive_in_the_middle_of_a_backfill() {
         slowly();
         connect();
         insertBikes(4_000);
@@ -151,7 +151,7 @@ class LanesTest extends SessionScene {
     }
 
     @Test
-    void more_downloads_than_there_are_lanes_end_all_the_same() {
+    void more_backfills_than_there_are_lanes_end_all_the_same() {
         slowly();
         connect();
         for (int i = 0; i < 10; i++) {
@@ -176,7 +176,7 @@ class LanesTest extends SessionScene {
     }
 
     @Test
-    void a_download_that_nobody_wants_any_more_is_forgotten() {
+    void a_backfill_that_nobody_wants_any_more_is_forgotten() {
         slowly();
         connect();
         insertBikes(4_000);
@@ -192,9 +192,9 @@ class LanesTest extends SessionScene {
         assertThat(lab.labels()).doesNotContain("ERROR");
     }
 
-    /** What is confirmed is what the partner has of all that it wants, not only of what is complete. */
+    /** What is confirmed is what the remote peer has of all that it wants, not only of what is complete. */
     @Test
-    void a_change_is_not_confirmed_before_its_download_has_ended() {
+    void a_change_is_not_confirmed_before_its_backfill_has_ended() {
         slowly();
         connect();
         insertBikes(4_000);
@@ -221,7 +221,7 @@ class LanesTest extends SessionScene {
     }
 
     @Test
-    void a_document_that_leaves_the_query_during_the_download_is_not_shown_as_it_was() {
+    void a_document_that_leaves_the_query_during_the_backfill_is_not_shown_as_it_was() {
         slowly();
         connect();
         insertBikes(1_000);

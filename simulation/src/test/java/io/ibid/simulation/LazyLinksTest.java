@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 
-/** Where several suppliers have the same, one sends it and the others only say that they have it. */
-class LazyLinksTest extends SessionScene {
+/** Where several senders have the same, one sends it and the others only say that they have it. */
+class LazyLinksTest extends SessionFixture {
     private SimulatedPeer friend;
     private int written;
 

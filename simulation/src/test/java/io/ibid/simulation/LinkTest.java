@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Links between peers: relays, keepalive, backoff, duplicates, rejections and stops. */
-class LinkTest extends SessionScene {
+class LinkTest extends SessionFixture {
     @Test
     void changes_travel_over_a_peer_in_between() {
         SimulatedPeer a = lab.peer(false);
@@ -186,7 +186,7 @@ class LinkTest extends SessionScene {
     }
 
     @Test
-    void a_partner_that_was_away_for_some_seconds_is_met_again_within_a_second_or_two() {
+    void a_remote_peer_that_was_away_for_some_seconds_is_met_again_within_a_second_or_two() {
         connect();
         server.die(false);
         lab.run(12_000);

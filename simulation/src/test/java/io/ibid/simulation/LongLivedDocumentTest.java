@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A document that devices write, evict and write again for years does not collect an actor for each write. */
 @Tag("slow")
-class LongLivedDocumentTest extends SessionScene {
+class LongLivedDocumentTest extends SessionFixture {
     private static final DocumentKey TILL = new DocumentKey("cars", DocumentId.of(Value.of("till")));
     private static final int CROWDED = StoreThreshold.CROWDED_DOCUMENT_ACTORS.intValue();
 

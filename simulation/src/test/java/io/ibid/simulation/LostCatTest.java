@@ -7,7 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Causal order as a story: Bob has lost his cat and finds it again, and nobody may read "great news" under the first post alone. */
-class LostCatTest extends SessionScene {
+class LostCatTest extends SessionFixture {
     private static final String POSTS = "SELECT * FROM `posts`";
     private static final String REPLIES = "SELECT * FROM `replies`";
 

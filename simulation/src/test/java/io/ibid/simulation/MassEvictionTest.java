@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Subscribed documents come back however many are evicted at once, and nobody is accused of breaking the protocol. */
-class MassEvictionTest extends SessionScene {
+class MassEvictionTest extends SessionFixture {
     private static final int CARS_EVICTED = 300;
     private static final Tuning FEW_IN_RESUME = Tuning.production().with(SyncThreshold.RESUME_EVICTIONS, 10);
 
@@ -60,18 +60,18 @@ class MassEvictionTest extends SessionScene {
 
     private static int largestFrameOfMassEviction(int frameBytesMax) {
         List<String> ids = ids().stream().map(id -> id + "-".repeat(240)).toList();
-        Lab scene = new Lab();
-        SimulatedPeer sender = scene.peer(true);
-        SimulatedPeer receiver = scene.peer(false);
+        Lab scenario = new Lab();
+        SimulatedPeer sender = scenario.peer(true);
+        SimulatedPeer receiver = scenario.peer(false);
         receiver.frameBytesMax = frameBytesMax;
-        scene.start(sender, List.of());
-        scene.start(receiver, List.of(sender), CARS);
-        scene.write(sender, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "color", "red")));
-        scene.run(2_000);
-        scene.write(receiver, t -> ids.forEach(id -> Lab.evict(t, "cars", id)));
-        scene.run(10_000);
+        scenario.start(sender, List.of());
+        scenario.start(receiver, List.of(sender), CARS);
+        scenario.write(sender, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "color", "red")));
+        scenario.run(2_000);
+        scenario.write(receiver, t -> ids.forEach(id -> Lab.evict(t, "cars", id)));
+        scenario.run(10_000);
         assertThat(ids).allMatch(id -> Lab.knows(receiver, "cars", id));
-        return scene.sent.stream().mapToInt(Lab.Sent::bytes).max().orElseThrow();
+        return scenario.sent.stream().mapToInt(Lab.Sent::bytes).max().orElseThrow();
     }
 
     /** Earlier releases name any number of evictions. */

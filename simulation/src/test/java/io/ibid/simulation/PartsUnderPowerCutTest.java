@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PartsUnderPowerCutTest {
 
-    private static final StoreId SUPPLIER = new StoreId(3, 4);
+    private static final StoreId SENDER = new StoreId(3, 4);
     private static final int DOCUMENTS = 60;
     private static final long BATCH_BYTES = 3_000;
 
@@ -160,7 +160,7 @@ class PartsUnderPowerCutTest {
             }
             insert(transaction, DOCUMENTS + i);
         }
-        transaction.put(SidePut.token(SUPPLIER, new byte[] {1}));
+        transaction.put(SidePut.token(SENDER, new byte[] {1}));
         write(store, transaction);
     }
 
@@ -230,7 +230,7 @@ class PartsUnderPowerCutTest {
                 assertThat(published.commitId()).isEqualTo(1);
                 assertThat(content(published)).hasSize(DOCUMENTS);
             }
-            Token token = published.token(SUPPLIER);
+            Token token = published.token(SENDER);
             assertThat(token != null).isEqualTo(isThere);
             try (Snapshot snapshot = disk.snapshot()) {
                 assertThat(Check.run(snapshot)).isEmpty();

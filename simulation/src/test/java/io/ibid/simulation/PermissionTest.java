@@ -17,10 +17,10 @@ class PermissionTest {
 
     @Test
     void what_a_peer_may_not_have_any_more_leaves_it_once_a_server_has_its_changes_and_comes_back_with_the_right() {
-        Worlds.inOrder(
+        SimulationRuns.inOrder(
                 0,
                 SEEDS - 1,
-                seed -> World.run(Bias.plan(seed, 0, Rule.NOREVOKE.ablation(), Ablation.NONE)),
+                seed -> SimulationRun.run(Bias.plan(seed, 0, Rule.NOREVOKE.ablation(), Ablation.NONE)),
                 report -> {
                     assertThat(report.violation()).as("seed %d", report.seed()).isNull();
                     assertThat(report.messages()).as("seed %d", report.seed()).contains("RESET FILTER");

@@ -26,13 +26,13 @@ class PlainDocumentsTest {
 
     @BeforeAll
     static void be_quiet() {
-        SessionScene.be_quiet();
+        SessionFixture.be_quiet();
     }
 
     @ParameterizedTest
     @CsvSource({"false, 1000000", "false, 500", "true, 1000000", "true, 500"})
     void both_ways_store_the_same(boolean isFiltered, long stagedBytesInMemory) {
-        String query = isFiltered ? BLUE : SessionScene.CARS;
+        String query = isFiltered ? BLUE : SessionFixture.CARS;
         List<String> merged = download(0, query, stagedBytesInMemory);
         assertThat(merged).hasSizeGreaterThan(CARS / 3);
         assertThat(download(StoreThreshold.PLAIN_DOCUMENT_SLOTS.value(), query, stagedBytesInMemory))

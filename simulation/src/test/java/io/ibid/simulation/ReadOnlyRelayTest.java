@@ -93,9 +93,9 @@ class ReadOnlyRelayTest {
     }
 
     /** No peer warns or refuses a change, and every store is intact. */
-    private void quietly(Runnable scene) {
+    private void quietly(Runnable scenario) {
         lab.recordFrames();
-        assertThat(Warnings.of("io.ibid.core", scene)).isEmpty();
+        assertThat(Warnings.of("io.ibid.core", scenario)).isEmpty();
         assertThat(lab.labels()).isNotEmpty().doesNotContain("REFUSED");
         for (SimulatedPeer peer : lab.peers) {
             try (Published state = Lab.process(peer).database().published()) {

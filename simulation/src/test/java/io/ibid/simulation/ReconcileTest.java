@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Two peers who have never met, or have lost their place, and have much in common all the same. */
-class ReconcileTest extends SessionScene {
+class ReconcileTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 
     private SimulatedPeer friend;
@@ -140,7 +140,7 @@ class ReconcileTest extends SessionScene {
         assertThat(Lab.field(friend, "cars", "id-100049", "field0")).isNotEqualTo("nothing");
     }
 
-    /** The next query is opened while the supplier still looks up what is wanted of the one before. */
+    /** The next query is opened while the sender still looks up what is wanted of the one before. */
     @Test
     void several_queries_are_compared_one_after_the_other() {
         String bikes = "SELECT * FROM `bikes`";
@@ -223,7 +223,7 @@ class ReconcileTest extends SessionScene {
         assertThat(messages()).noneMatch(message -> message instanceof Message.Fault);
     }
 
-    /** What the world is like without the rule. */
+    /** What the run is like without the rule. */
     @Test
     void numbers_alone_do_not_tell_sets_apart() {
         lab = new Lab(Ablation.of(Ablation.Switch.RECONCOUNT));

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.FieldSource;
  * Sessions that earlier versions have had, frame by frame, with what each said: every later version must understand them alike. A file is
  * never changed; a version that speaks otherwise adds one, made with {@code -Dibid.corpus.session=NAME}.
  */
-class RecordedSessionTest extends SessionScene {
+class RecordedSessionTest extends SessionFixture {
     private static final String RESOURCES = "src/test/resources/io/ibid/simulation/sessions";
 
     private static final List<String> KEPT =
@@ -140,7 +140,7 @@ class RecordedSessionTest extends SessionScene {
         }
     }
 
-    /** The supplier dies when the first piece has come, and is back soon. */
+    /** The sender dies when the first piece has come, and is back soon. */
     private void aDownloadThatBreaksOff() {
         lab.write(server, t -> {
             Lab.insert(t, "books", "a", "text", "short");

@@ -11,17 +11,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What a receiver does not take is counted and named, so that nobody's writes are missing without a word. */
-class RefusalTest extends SessionScene {
+class RefusalTest extends SessionFixture {
     private static final long HOUR_MS = 3_600_000;
 
-    private static Value refused(SimulatedPeer here, SimulatedPeer partner, String reason) {
-        return ((Value.Struct) Lab.row(here, "sync_peers", partner.peerKey().toString())
-                        .get("refused"))
+    private static Value refused(SimulatedPeer here, SimulatedPeer remote, String reason) {
+        return ((Value.Struct)
+                        Lab.row(here, "sync_peers", remote.peerKey().toString()).get("refused"))
                 .get(reason);
     }
 
-    private static String lastError(SimulatedPeer here, SimulatedPeer partner) {
-        return Lab.row(here, "sync_peers", partner.peerKey().toString())
+    private static String lastError(SimulatedPeer here, SimulatedPeer remote) {
+        return Lab.row(here, "sync_peers", remote.peerKey().toString())
                 .get("last_error")
                 .toString();
     }
@@ -90,7 +90,7 @@ class RefusalTest extends SessionScene {
     }
 
     @Test
-    void what_a_partner_may_not_write_is_counted_and_named() {
+    void what_a_remote_peer_may_not_write_is_counted_and_named() {
         server = lab.peer(true);
         device = lab.peer(false);
         DocumentKey key = new DocumentKey("cars", DocumentId.of(Value.of("secret")));

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** EVICT has retained a document, which then turns out not to sync. */
-class RefusedEvictionTest extends DegradationScene {
+class RefusedEvictionTest extends DegradationFixture {
     /** The device subscribes to nothing. Its remote peer may be a small peer, despite the field's name. */
     private void meetAndPart(boolean isServer) {
         server = lab.peer(isServer);

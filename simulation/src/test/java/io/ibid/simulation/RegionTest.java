@@ -12,7 +12,7 @@ class RegionTest {
 
     @Test
     void regional_servers_keep_causal_order_and_lose_no_change_of_their_devices() {
-        Worlds.inOrder(0, SEEDS - 1, seed -> World.run(RegionScenario.plan(seed)), report -> {
+        SimulationRuns.inOrder(0, SEEDS - 1, seed -> SimulationRun.run(RegionScenario.plan(seed)), report -> {
             assertThat(report.violation()).as("seed %d", report.seed()).isNull();
             return true;
         });

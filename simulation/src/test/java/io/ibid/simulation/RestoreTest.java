@@ -131,12 +131,12 @@ class RestoreTest {
     }
 
     @Test
-    void a_restore_that_nobody_noticed_is_proved_by_the_first_partner_that_has_seen_more() {
+    void a_restore_that_nobody_noticed_is_proved_by_the_first_remote_peer_that_has_seen_more() {
         begin(Ablation.NONE);
         StoreId before = storeId(one);
         restore(false);
         assertThat(storeId(one)).isEqualTo(before);
-        // As many commits as the partner has seen, but others.
+        // As many commits as the remote peer has seen, but others.
         lab.write(one, t -> Lab.insert(t, "cars", "new1", "color", "green"));
         lab.write(one, t -> Lab.insert(t, "cars", "new2", "color", "green"));
         lab.run(10_000);
@@ -150,7 +150,7 @@ class RestoreTest {
     }
 
     @Test
-    void a_partner_that_has_seen_commits_beyond_the_newest_proves_it_too() {
+    void a_remote_peer_that_has_seen_commits_beyond_the_newest_proves_it_too() {
         begin(Ablation.NONE);
         StoreId before = storeId(one);
         restore(false);

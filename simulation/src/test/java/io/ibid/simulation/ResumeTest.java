@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every kind of transfer arrives over a link that keeps breaking, at little more than its size. */
-class ResumeTest extends SessionScene {
+class ResumeTest extends SessionFixture {
     private static final int BYTES_PER_SECOND = 50_000;
     private static final long LINK_LIFE_MS = 3_000;
     private static final int DOCUMENTS = 150;
@@ -262,7 +262,7 @@ class ResumeTest extends SessionScene {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_download_resumes_although_the_receiver_keeps_evicting(boolean isBackfill) {
+    void a_backfill_resumes_although_the_receiver_keeps_evicting(boolean isBackfill) {
         meetAndPart(isBackfill ? "SELECT * FROM `boats`" : CARS);
         lab.subscribe(device, OPEN_CARS.replace("cars", isBackfill ? "cars" : "bikes"));
         writeBacklog(server);

@@ -10,8 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Partners that stay away for a month: nothing is kept about them, and nothing is lost when they come back. */
-class RetentionTest extends SessionScene {
+/** Remote peers that stay away for a month: nothing is kept about them, and nothing is lost when they come back. */
+class RetentionTest extends SessionFixture {
     private static final long DAY_MS = 24 * 3_600_000L;
 
     /** What makes no commit is published with the next one. */
@@ -23,7 +23,7 @@ class RetentionTest extends SessionScene {
         lab.run(2_000);
     }
 
-    private static List<Value> partners(SimulatedPeer peer, String collection) {
+    private static List<Value> remotePeers(SimulatedPeer peer, String collection) {
         for (SystemCollection system : Lab.process(peer).database().sync().systemCollections()) {
             if (system.name().equals(collection)) {
                 return system.rows().stream()
@@ -41,10 +41,10 @@ class RetentionTest extends SessionScene {
         }
     }
 
-    private static void assertKnows(SimulatedPeer peer, int partners) {
-        assertThat(partners(peer, "data_sync_info")).hasSize(partners);
-        assertThat(partners(peer, "sync_peers")).hasSize(partners);
-        assertThat(tokens(peer)).isEqualTo(partners);
+    private static void assertKnows(SimulatedPeer peer, int remotePeers) {
+        assertThat(remotePeers(peer, "data_sync_info")).hasSize(remotePeers);
+        assertThat(remotePeers(peer, "sync_peers")).hasSize(remotePeers);
+        assertThat(tokens(peer)).isEqualTo(remotePeers);
     }
 
     /** Of the two that have forgotten each other, each has changed and deleted something meanwhile. */
@@ -104,7 +104,7 @@ class RetentionTest extends SessionScene {
 
     @Test
     @Tag("slow")
-    void a_partner_that_is_connected_all_the_time_is_not_forgotten() {
+    void a_remote_peer_that_is_connected_all_the_time_is_not_forgotten() {
         connect();
         set(device, "peer_state_retention_days", Value.of(2));
         set(server, "peer_state_retention_days", Value.of(2));
@@ -116,7 +116,7 @@ class RetentionTest extends SessionScene {
 
     @Test
     @Tag("slow")
-    void a_supplier_that_never_comes_back_holds_back_no_evictions() {
+    void a_sender_that_never_comes_back_holds_back_no_evictions() {
         connect();
         set(device, "peer_state_retention_days", Value.of(4));
         SimulatedPeer friend = lab.peer(false);

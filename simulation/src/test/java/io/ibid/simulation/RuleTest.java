@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.slf4j.LoggerFactory;
 
-/** The tests of the tests: a world in which one rule is left out must be found out, and only because it is left out. */
+/** The tests of the tests: a run in which one rule is left out must be found out, and only because it is left out. */
 @Tag("slow")
 class RuleTest {
     private static final int SEEDS = 100;
@@ -38,12 +38,12 @@ class RuleTest {
                         || !Histories.rules().contains(Ablation.Switch.valueOf(rule.name())));
     }
 
-    /** The same world with the rule must keep every promise: else it would be the world that is wrong, and not what is missing in it. */
+    /** The same run with the rule must keep every promise: else it would be the run that is wrong, and not what is missing in it. */
     @ParameterizedTest
     @MethodSource("rules")
     void a_missing_rule_is_found_within_a_hundred_seeds_and_only_because_it_is_missing(Rule rule) {
-        World.Report wrong = firstWrong(rule);
-        assertThat(World.run(Bias.plan(wrong.seed(), 0, rule.ablation(), Ablation.NONE))
+        SimulationRun.Report wrong = firstWrong(rule);
+        assertThat(SimulationRun.run(Bias.plan(wrong.seed(), 0, rule.ablation(), Ablation.NONE))
                         .violation())
                 .isNull();
     }
@@ -52,18 +52,18 @@ class RuleTest {
     @Test
     void scenes_keep_every_promise_and_with_a_few_storms_hear_everything_that_peers_can_say() {
         TreeSet<String> said = new TreeSet<>();
-        Worlds.scenes(1, report -> {
+        SimulationRuns.scenarios(1, report -> {
             assertThat(report.violation()).as(report.toString()).isNull();
             said.addAll(report.messages());
         });
-        Worlds.run(1, 40, Climate.STORMY, 0, report -> said.addAll(report.messages()));
-        assertThat(Worlds.unseen(said)).isEmpty();
+        SimulationRuns.run(1, 40, RunOptions.STORMY, 0, report -> said.addAll(report.messages()));
+        assertThat(SimulationRuns.unseen(said)).isEmpty();
     }
 
-    /** One seed after the other: most rules are missed in the first worlds, and those begun ahead would be for nothing. */
-    private static World.Report firstWrong(Rule rule) {
+    /** One seed after the other: most rules are missed in the first runs, and those begun ahead would be for nothing. */
+    private static SimulationRun.Report firstWrong(Rule rule) {
         for (long seed = 0; seed < SEEDS; seed++) {
-            World.Report report = World.run(Bias.plan(seed, 0, rule.ablation(), rule.ablation()));
+            SimulationRun.Report report = SimulationRun.run(Bias.plan(seed, 0, rule.ablation(), rule.ablation()));
             if (report.violation() != null) {
                 return report;
             }

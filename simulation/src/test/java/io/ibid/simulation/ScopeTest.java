@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Sync scopes: what a device sends, and to whom. They say nothing about what it takes. */
-class ScopeTest extends SessionScene {
+class ScopeTest extends SessionFixture {
     private static final String SECRET = "secret";
 
     private SimulatedPeer friend;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a session costs, in bytes, round trips and waiting. */
-class SessionCostTest extends SessionScene {
+class SessionCostTest extends SessionFixture {
     @Test
     void a_change_of_one_field_costs_its_value_and_at_most_64_bytes_with_its_cut_and_ack() {
         connect();
@@ -90,9 +90,9 @@ class SessionCostTest extends SessionScene {
                 .satisfies(bytes -> assertThat(bytes).isLessThanOrEqualTo(150));
     }
 
-    /** Its supplier has had no time to note where it stands, and would begin from nothing. */
+    /** Its sender has had no time to note where it stands, and would begin from nothing. */
     @Test
-    void who_is_cut_off_right_after_the_first_download_does_not_send_it_back() {
+    void who_is_cut_off_right_after_the_first_backfill_does_not_send_it_back() {
         server = lab.peer(true);
         device = lab.peer(false);
         lab.start(server, List.of());

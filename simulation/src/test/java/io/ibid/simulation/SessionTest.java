@@ -9,8 +9,8 @@ import io.ibid.simulation.oracle.Oracle;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Scenes between two or three peers: what is said, and in which order. */
-class SessionTest extends SessionScene {
+/** Scenarios between two or three peers: what is said, and in which order. */
+class SessionTest extends SessionFixture {
     @Test
     void a_document_goes_both_ways() {
         connect();
@@ -196,7 +196,7 @@ class SessionTest extends SessionScene {
     }
 
     @Test
-    void subscriptions_made_after_the_start_do_not_download_again() {
+    void subscriptions_made_after_the_start_do_not_backfill_again() {
         connect();
         insertCars(server, 200);
         lab.run(1_000);

@@ -8,9 +8,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * A link breaks while its last unit is on its way to the disk, and the next session is there first. The documents of that unit are neither
- * staged nor visible then; a supplier that is not told of them never says that they have left the query.
+ * staged nor visible then; a sender that is not told of them never says that they have left the query.
  */
-class SlowDiskTest extends SessionScene {
+class SlowDiskTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 
     private void begin() {
@@ -62,7 +62,7 @@ class SlowDiskTest extends SessionScene {
     }
 
     @Test
-    void so_does_a_part_of_a_download_that_is_about_to_be_shown() {
+    void so_does_a_part_of_a_backfill_that_is_about_to_be_shown() {
         lab = Lab.showing(20_000);
         begin();
         paint(1_000, "blue");

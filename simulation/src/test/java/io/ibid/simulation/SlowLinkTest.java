@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Pacing and profiles, on links whose buffers hide how slow they are. */
 @Tag("slow")
-class SlowLinkTest extends SessionScene {
+class SlowLinkTest extends SessionFixture {
     private static final int SLOW_BYTES_PER_SECOND = 20_000;
     private static final int STALL_MS = 400;
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A device returns with a copy of a document whose tombstone the others have purged. */
 @Tag("slow")
-class StalePeerTest extends SessionScene {
+class StalePeerTest extends SessionFixture {
     private static final long DAY_MS = 24 * 3_600_000L;
 
     /** The device leaves with the cars "deleted" and "kept", and writes "own" before the server deletes anything. */

@@ -37,7 +37,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.scenario.Bias;
-import io.ibid.simulation.scenario.WorldPlan;
+import io.ibid.simulation.scenario.RunPlan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -69,7 +69,7 @@ class StoreThresholdTest {
     /** Simulated disks fail all the time, and their log would fill pages. */
     @BeforeAll
     static void be_quiet() {
-        SessionScene.be_quiet();
+        SessionFixture.be_quiet();
     }
 
     private static Tuning.Scope install(Tuning tuning) {
@@ -104,16 +104,17 @@ class StoreThresholdTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void units_from_remote_peers_keep_every_invariant(int seed) {
-        WorldPlan plan = Climate.STORMY.tiny().plan(seed).with(tiny(seed).recordingTo(COVERAGE));
-        assertThat(World.run(plan).violation()).isNull();
+        RunPlan plan = RunOptions.STORMY.tiny().plan(seed).with(tiny(seed).recordingTo(COVERAGE));
+        assertThat(SimulationRun.run(plan).violation()).isNull();
     }
 
     @Test
     void forbidden_documents_are_evicted_in_steps() {
         for (int seed = 0; seed < 4; seed++) {
             Tuning tuning = Tuning.production().with(StoreThreshold.FORBIDDEN_EVICTION_DOCUMENTS, 1 + seed % 2);
-            WorldPlan plan = Bias.plan(seed, 0, Rule.NOREVOKE.ablation(), Ablation.NONE);
-            assertThat(World.run(plan.with(tuning.recordingTo(COVERAGE))).violation())
+            RunPlan plan = Bias.plan(seed, 0, Rule.NOREVOKE.ablation(), Ablation.NONE);
+            assertThat(SimulationRun.run(plan.with(tuning.recordingTo(COVERAGE)))
+                            .violation())
                     .isNull();
         }
     }
@@ -136,19 +137,19 @@ class StoreThresholdTest {
     @Test
     void a_unit_that_builds_on_more_evicted_documents_than_one_request_names_arrives() {
         try (Tuning.Scope scope = install(StoreThreshold.UNIT_NEEDED_DOCUMENTS, 2)) {
-            SessionScene scene = new SessionScene() {};
-            scene.connect();
+            SessionFixture fixture = new SessionFixture() {};
+            fixture.connect();
             List<String> ids = List.of("a", "b", "c");
-            scene.lab.write(scene.server, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "x", 1, "y", 1)));
-            scene.lab.run(1_000);
+            fixture.lab.write(fixture.server, t -> ids.forEach(id -> Lab.insert(t, "cars", id, "x", 1, "y", 1)));
+            fixture.lab.run(1_000);
 
-            scene.lab.begin(scene.server, t -> ids.forEach(id -> Lab.set(t, "cars", id, "y", 2)));
-            scene.lab.begin(scene.device, t -> ids.forEach(id -> Lab.evict(t, "cars", id)));
-            scene.lab.run(5_000);
+            fixture.lab.begin(fixture.server, t -> ids.forEach(id -> Lab.set(t, "cars", id, "y", 2)));
+            fixture.lab.begin(fixture.device, t -> ids.forEach(id -> Lab.evict(t, "cars", id)));
+            fixture.lab.run(5_000);
 
             for (String id : ids) {
-                assertThat(Lab.field(scene.device, "cars", id, "x")).isEqualTo("1");
-                assertThat(Lab.field(scene.device, "cars", id, "y")).isEqualTo("2");
+                assertThat(Lab.field(fixture.device, "cars", id, "x")).isEqualTo("1");
+                assertThat(Lab.field(fixture.device, "cars", id, "y")).isEqualTo("2");
             }
         }
     }
@@ -447,9 +448,9 @@ class StoreThresholdTest {
                 DocumentBoundsTest::a_merge_that_would_pass_the_bound_of_actors_is_refused_and_reported,
                 DocumentBoundsTest::a_merge_that_would_pass_the_bound_of_dots_is_refused_and_reported);
         for (Consumer<DocumentBoundsTest> test : tests) {
-            DocumentBoundsTest scene = new DocumentBoundsTest();
-            scene.tuning = scene.tuning.recordingTo(COVERAGE);
-            test.accept(scene);
+            DocumentBoundsTest fixture = new DocumentBoundsTest();
+            fixture.tuning = fixture.tuning.recordingTo(COVERAGE);
+            test.accept(fixture);
         }
     }
 
@@ -467,17 +468,17 @@ class StoreThresholdTest {
         try (Tuning.Scope scope = install(Tuning.production()
                 .with(StoreThreshold.CROWDED_DOCUMENT_ACTORS, 2)
                 .with(StoreThreshold.STUB_COPY_BYTES, copyBytes))) {
-            SessionScene scene = new SessionScene() {};
-            scene.connect();
-            scene.lab.unsubscribe(scene.device, SessionScene.CARS);
+            SessionFixture fixture = new SessionFixture() {};
+            fixture.connect();
+            fixture.lab.unsubscribe(fixture.device, SessionFixture.CARS);
             for (int n = 0; n < 6; n++) {
                 int value = n;
-                scene.lab.write(scene.device, t -> Lab.insert(t, "cars", "till", "n", value));
-                scene.lab.run(1_000);
-                assertThat(Lab.field(scene.server, "cars", "till", "n")).isEqualTo(Integer.toString(n));
-                scene.lab.write(scene.device, t -> Lab.evict(t, "cars", "till"));
+                fixture.lab.write(fixture.device, t -> Lab.insert(t, "cars", "till", "n", value));
+                fixture.lab.run(1_000);
+                assertThat(Lab.field(fixture.server, "cars", "till", "n")).isEqualTo(Integer.toString(n));
+                fixture.lab.write(fixture.device, t -> Lab.evict(t, "cars", "till"));
             }
-            scene.lab.run(StoreThreshold.FIRST_PURGE_MS.value());
+            fixture.lab.run(StoreThreshold.FIRST_PURGE_MS.value());
         }
     }
 
@@ -487,24 +488,24 @@ class StoreThresholdTest {
             try (Tuning.Scope scope = install(Tuning.production()
                     .with(StoreThreshold.EVICTION_STUBS, 0)
                     .with(StoreThreshold.REDATING_COMMIT_BYTES, 1))) {
-                DegradationScene scene = new DegradationScene() {};
-                scene.connect();
+                DegradationFixture fixture = new DegradationFixture() {};
+                fixture.connect();
                 for (int epoch = 0; epoch < epochs; epoch++) {
                     String id = "evicted" + epoch;
-                    scene.lab.write(scene.device, t -> Lab.insert(t, "dogs", id));
-                    scene.lab.run(1_000);
-                    scene.lab.write(scene.device, t -> Lab.evict(t, "dogs", id));
+                    fixture.lab.write(fixture.device, t -> Lab.insert(t, "dogs", id));
+                    fixture.lab.run(1_000);
+                    fixture.lab.write(fixture.device, t -> Lab.evict(t, "dogs", id));
                 }
-                scene.device.jumpClock(DegradationScene.YEARS_MS);
+                fixture.device.jumpClock(DegradationFixture.YEARS_MS);
                 List<String> ids = List.of("a", "b");
-                ids.forEach(id -> scene.insert(scene.device, id));
-                scene.lab.run(5_000);
-                scene.device.jumpClock(-DegradationScene.YEARS_MS);
-                scene.insert(scene.device, "new");
-                scene.lab.run(5_000);
+                ids.forEach(id -> fixture.insert(fixture.device, id));
+                fixture.lab.run(5_000);
+                fixture.device.jumpClock(-DegradationFixture.YEARS_MS);
+                fixture.insert(fixture.device, "new");
+                fixture.lab.run(5_000);
 
                 assertThat(ids)
-                        .allSatisfy(id -> assertThat(Lab.field(scene.server, "cars", id, "x"))
+                        .allSatisfy(id -> assertThat(Lab.field(fixture.server, "cars", id, "x"))
                                 .isEqualTo("1"));
             }
         }
@@ -514,14 +515,14 @@ class StoreThresholdTest {
     void peers_expire_unless_the_clock_is_in_doubt() {
         for (long days : new long[] {40, 600}) {
             try (Tuning.Scope scope = install(Tuning.production())) {
-                SessionScene scene = new SessionScene() {};
-                scene.connect();
-                scene.device.die(false);
-                scene.lab.run(1_000);
-                scene.server.jumpClock(days * 24 * DegradationScene.HOUR_MS);
-                scene.lab.run(StoreThreshold.FIRST_PURGE_MS.value());
+                SessionFixture fixture = new SessionFixture() {};
+                fixture.connect();
+                fixture.device.die(false);
+                fixture.lab.run(1_000);
+                fixture.server.jumpClock(days * 24 * DegradationFixture.HOUR_MS);
+                fixture.lab.run(StoreThreshold.FIRST_PURGE_MS.value());
 
-                SystemCollection peers = Lab.process(scene.server)
+                SystemCollection peers = Lab.process(fixture.server)
                         .database()
                         .sync()
                         .systemCollections()

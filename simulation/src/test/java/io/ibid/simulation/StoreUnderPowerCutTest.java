@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What a store finds on a disk that lost power: everything acknowledged, nothing in part, and itself intact. */
 class StoreUnderPowerCutTest {
 
-    private static final StoreId SUPPLIER = new StoreId(3, 4);
+    private static final StoreId SENDER = new StoreId(3, 4);
 
     /** One life of a store after another on one disk, with what each commit must look like. */
     private static final class Lives {
@@ -91,7 +91,7 @@ class StoreUnderPowerCutTest {
             for (int i = random.nextInt(4); i >= 0; i--) {
                 statement(tx, i % 2 == 0 ? "cars" : "dogs", DocumentId.of(Value.of(random.nextInt(6))));
             }
-            tx.put(SidePut.token(SUPPLIER, new byte[] {1}));
+            tx.put(SidePut.token(SENDER, new byte[] {1}));
             try (Commit commit = store.write(tx.seal())) {
                 if (commit == null) {
                     return;
@@ -146,7 +146,7 @@ class StoreUnderPowerCutTest {
                 long found = published.commitId();
                 assertThat(found).isGreaterThanOrEqualTo(acknowledged);
                 assertThat(content(published)).isEqualTo(contentByCommit.get(found));
-                Token token = published.token(SUPPLIER);
+                Token token = published.token(SENDER);
                 assertThat(token == null ? 0 : token.ownCommit()).isLessThanOrEqualTo(found);
             }
             try (Snapshot snapshot = disk.snapshot()) {

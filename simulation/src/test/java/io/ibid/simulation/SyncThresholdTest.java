@@ -22,9 +22,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Reaches both sides of every threshold of sync: the tunable ones in storms, and the limits in scenes that expect them. */
+/** Reaches both sides of every threshold of sync: the tunable ones in storms, and the limits in scenarios that expect them. */
 @Tag("slow")
-class SyncThresholdTest extends SessionScene {
+class SyncThresholdTest extends SessionFixture {
     private static final int STORMS = 100;
 
     private final ThresholdCoverage coverage = new ThresholdCoverage();
@@ -87,32 +87,32 @@ class SyncThresholdTest extends SessionScene {
         assertThat(coverage.gaps(SyncThreshold.values())).isEmpty();
     }
 
-    private void under(Tuning tuning, Runnable scene) {
+    private void under(Tuning tuning, Runnable scenario) {
         try (Tuning.Scope scope = tuning.install()) {
             lab = new Lab();
-            scene.run();
+            scenario.run();
         }
     }
 
     private void storms() {
-        Worlds.inOrder(
+        SimulationRuns.inOrder(
                 0,
                 STORMS - 1,
-                seed -> storm(seed, Climate.STORMY.tiny().plan(seed).tuning()),
+                seed -> storm(seed, RunOptions.STORMY.tiny().plan(seed).tuning()),
                 report -> {
                     assertThat(report.violation()).as(report.toString()).isNull();
                     return true;
                 });
     }
 
-    private World.Report storm(long seed, Tuning tuning) {
-        return World.run(Climate.STORMY.tiny().plan(seed).with(tuning.recordingTo(coverage)));
+    private SimulationRun.Report storm(long seed, Tuning tuning) {
+        return SimulationRun.run(RunOptions.STORMY.tiny().plan(seed).with(tuning.recordingTo(coverage)));
     }
 
     private void scenesOfOtherTests() {
         new LinkTest().a_peer_of_another_database_is_tried_less_and_less_and_both_warn_once();
-        new RestoreTest().a_restore_that_nobody_noticed_is_proved_by_the_first_partner_that_has_seen_more();
-        new StagingTest().a_partner_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others();
+        new RestoreTest().a_restore_that_nobody_noticed_is_proved_by_the_first_remote_peer_that_has_seen_more();
+        new StagingTest().a_remote_peer_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others();
         new SetAsideTest().more_refusals_than_the_list_holds_are_all_retried(true);
         new SetAsideTest().a_small_record_that_is_huge_on_the_wire_stops_only_itself(9_000);
         new DocumentBoundsTest().a_peer_of_an_earlier_release_is_sent_no_entry_that_it_would_reject();

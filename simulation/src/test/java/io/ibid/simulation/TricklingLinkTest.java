@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A link on which bytes arrive is not dead, and no time limit ends it. */
-class TricklingLinkTest extends SessionScene {
+class TricklingLinkTest extends SessionFixture {
     private Route route;
 
     private void prepare(LinkProfile profile, long bytesPerSecond) {

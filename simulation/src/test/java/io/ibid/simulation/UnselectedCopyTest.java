@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy that has left the device's subscription goes when the document is deleted elsewhere. */
-class UnselectedCopyTest extends SessionScene {
+class UnselectedCopyTest extends SessionFixture {
     private static final String OPEN_ORDERS = "SELECT * FROM `orders` WHERE `status` != 'COMPLETE'";
     private static final String MENU = "SELECT * FROM `menu`";
     private static final long HOUR_MS = 3_600_000;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** EVICT hides a document at once, and its unsynced changes still reach a remote peer. */
-class UnsyncedEvictionTest extends SessionScene {
+class UnsyncedEvictionTest extends SessionFixture {
     private static final String ORDERS = "SELECT * FROM `orders`";
     private static final String OPEN_ORDERS = "SELECT * FROM `orders` WHERE `status` != 'COMPLETE'";
 

@@ -7,18 +7,18 @@ import ch.qos.logback.core.read.ListAppender;
 import java.util.List;
 import org.slf4j.LoggerFactory;
 
-/** What a scene puts into the log. */
+/** What a scenario puts into the log. */
 final class Warnings {
     private Warnings() {}
 
-    static List<String> of(String loggerName, Runnable scene) {
+    static List<String> of(String loggerName, Runnable scenario) {
         Logger logger = (Logger) LoggerFactory.getLogger(loggerName);
         ListAppender<ILoggingEvent> warnings = new ListAppender<>();
         warnings.start();
         logger.setLevel(Level.WARN);
         logger.addAppender(warnings);
         try {
-            scene.run();
+            scenario.run();
         } finally {
             logger.detachAppender(warnings);
             logger.setLevel(null);

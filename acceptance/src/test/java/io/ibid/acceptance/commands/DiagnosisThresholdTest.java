@@ -1,6 +1,6 @@
 package io.ibid.acceptance.commands;
 
-import static io.ibid.acceptance.mesh.Scene.CARS;
+import static io.ibid.acceptance.mesh.Fixture.CARS;
 import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_PATIENCE_MS;
 import static io.ibid.core.threshold.DiagnosisThreshold.DOCTOR_TIMEOUT_MS;
 import static io.ibid.core.threshold.DiagnosisThreshold.FINDINGS_PER_CAUSE;
@@ -10,8 +10,8 @@ import static io.ibid.core.threshold.DiagnosisThreshold.REJECTIONS;
 import static io.ibid.core.threshold.DiagnosisThreshold.REJECTION_REPORTED_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.mesh.Scene;
-import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.acceptance.mesh.Fixture;
+import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.cli.Main;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
@@ -37,11 +37,11 @@ class DiagnosisThresholdTest {
 
     @Test
     void both_sides_of_every_threshold_give_the_right_result() throws Exception {
-        try (Scene scene = new Scene();
+        try (Fixture fixture = new Fixture();
                 ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            rejectionsAreBoundedAndExpire(scene.peer("till").subscribe(CARS).start());
-            doctorDoesNotWaitForEver(scene, "127.0.0.1:" + silent.getLocalPort());
-            aLonelySearchBecomesAFinding(scene);
+            rejectionsAreBoundedAndExpire(fixture.peer("till").subscribe(CARS).start());
+            doctorDoesNotWaitForEver(fixture, "127.0.0.1:" + silent.getLocalPort());
+            aLonelySearchBecomesAFinding(fixture);
         }
         assertThat(coverage.gaps(DiagnosisThreshold.values())).isEmpty();
     }
@@ -79,8 +79,8 @@ class DiagnosisThresholdTest {
                         new ConnectionFailure(ConnectionFailure.Kind.LOGIN_REJECTED, reason));
     }
 
-    private void doctorDoesNotWaitForEver(Scene scene, String silent) {
-        Member till = scene.peer("till").subscribe(CARS);
+    private void doctorDoesNotWaitForEver(Fixture fixture, String silent) {
+        Member till = fixture.peer("till").subscribe(CARS);
         String url = till.serve();
         till.database.sync().start(List.of(), List.of(silent));
         try (Tuning.Scope scope = tuning.with(DOCTOR_PATIENCE_MS, 1).install()) {
@@ -95,16 +95,16 @@ class DiagnosisThresholdTest {
 
     private int doctor(String url) {
         return Main.run(
-                new PrintWriter(output), new PrintWriter(output), "doctor", "--url", url, "--api-key", Scene.KEY);
+                new PrintWriter(output), new PrintWriter(output), "doctor", "--url", url, "--api-key", Fixture.KEY);
     }
 
-    private void aLonelySearchBecomesAFinding(Scene scene) {
-        Member till = scene.lanPeer("till", Scene.newKey(), "demo", 0);
+    private void aLonelySearchBecomesAFinding(Fixture fixture) {
+        Member till = fixture.lanPeer("till", Fixture.newKey(), "demo", 0);
         try (Tuning.Scope scope = tuning.with(FIRST_SEARCH_MS, 3_600_000).install()) {
             till.awaitCauses(Cause.CONNECTING);
         }
         try (Tuning.Scope scope = tuning.with(FIRST_SEARCH_MS, 1).install()) {
-            assertThat(Scene.texts(till.findings(), "cause")).hasSize(1).doesNotContain(Cause.CONNECTING.code());
+            assertThat(Fixture.texts(till.findings(), "cause")).hasSize(1).doesNotContain(Cause.CONNECTING.code());
         }
     }
 }

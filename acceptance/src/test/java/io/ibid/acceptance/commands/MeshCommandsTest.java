@@ -1,10 +1,10 @@
 package io.ibid.acceptance.commands;
 
-import static io.ibid.acceptance.mesh.Scene.CARS;
+import static io.ibid.acceptance.mesh.Fixture.CARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.mesh.Scene;
-import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.acceptance.mesh.Fixture;
+import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.cli.Main;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -19,27 +19,27 @@ import org.junit.jupiter.api.Test;
 /** The output and the exit codes of {@code doctor}, and the mesh in {@code status}. */
 @Tag("slow")
 class MeshCommandsTest {
-    private final Scene scene = new Scene();
+    private final Fixture fixture = new Fixture();
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
 
     @AfterEach
     void close() throws Exception {
-        scene.close();
+        fixture.close();
     }
 
     private int run(String command, String url, String... more) {
         out.getBuffer().setLength(0);
         err.getBuffer().setLength(0);
-        String[] arguments = Stream.concat(Stream.of(command, "--url", url, "--api-key", Scene.KEY), Stream.of(more))
+        String[] arguments = Stream.concat(Stream.of(command, "--url", url, "--api-key", Fixture.KEY), Stream.of(more))
                 .toArray(String[]::new);
         return Main.run(new PrintWriter(out, true), new PrintWriter(err, true), arguments);
     }
 
     @Test
     void doctor_exits_1_with_a_cause_and_its_remedy_and_0_once_it_is_fixed() {
-        Member kitchen = scene.peer("kitchen").subscribe(CARS).start();
-        Member till = scene.peer("till");
+        Member kitchen = fixture.peer("kitchen").subscribe(CARS).start();
+        Member till = fixture.peer("till");
         String url = till.serve();
         till.start(kitchen.address());
 
@@ -63,9 +63,9 @@ class MeshCommandsTest {
 
     @Test
     void doctor_exits_3_when_it_cannot_ask() throws IOException {
-        assertThat(run("doctor", "http://" + Scene.closedPort())).isEqualTo(3);
+        assertThat(run("doctor", "http://" + Fixture.closedPort())).isEqualTo(3);
         assertThat(err.toString()).startsWith("error: cannot connect to");
-        assertThat(run("doctor", scene.peer("till").serve(options -> options.operatorKey("another-key-than-ours"))))
+        assertThat(run("doctor", fixture.peer("till").serve(options -> options.operatorKey("another-key-than-ours"))))
                 .isEqualTo(3);
         assertThat(err.toString()).contains("rejected the API key");
         assertThat(run("doctor", "no url")).isEqualTo(2);
@@ -85,11 +85,11 @@ class MeshCommandsTest {
 
     @Test
     void status_draws_the_mesh_and_a_name_cannot_control_the_terminal() {
-        Member till = scene.peer("till").subscribe(CARS).start();
-        Member relay = scene.peer("\u001b[2Jrelay").start(till.address());
-        scene.peer("kitchen").subscribe(CARS).start(relay.address());
+        Member till = fixture.peer("till").subscribe(CARS).start();
+        Member relay = fixture.peer("\u001b[2Jrelay").start(till.address());
+        fixture.peer("kitchen").subscribe(CARS).start(relay.address());
         String url = till.serve();
-        Scene.await(
+        Fixture.await(
                 () -> till.database.mesh().graph().others(),
                 others -> others.size() == 2 && others.stream().allMatch(other -> other.description() != null));
 
@@ -111,13 +111,13 @@ class MeshCommandsTest {
 
     @Test
     void status_watch_prints_each_new_state_into_a_pipe() throws InterruptedException {
-        Member till = scene.peer("till").subscribe(CARS).start();
+        Member till = fixture.peer("till").subscribe(CARS).start();
         String url = till.serve();
         Thread watch = Thread.ofVirtual().start(() -> run("status", url, "--watch"));
         try {
-            Scene.await(out::toString, text -> text.contains("1 device in the mesh"));
-            scene.peer("kitchen").start(till.address());
-            Scene.await(out::toString, text -> text.contains("└─ kitchen") && text.contains("no_subscription"));
+            Fixture.await(out::toString, text -> text.contains("1 device in the mesh"));
+            fixture.peer("kitchen").start(till.address());
+            Fixture.await(out::toString, text -> text.contains("└─ kitchen") && text.contains("no_subscription"));
         } finally {
             watch.interrupt();
             watch.join();

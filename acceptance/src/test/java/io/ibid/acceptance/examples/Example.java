@@ -22,7 +22,7 @@ final class Example implements AutoCloseable {
     static final Map<String, String> ENVIRONMENT =
             Map.of("CLASSPATH", Launched.CLASS_PATH, InterfaceFilter.VARIABLE, "loopback");
 
-    /** Ended with this JVM, however a run is broken off. */
+    /** Ended with this JVM, however a run is interrupted. */
     private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();
 
     static {

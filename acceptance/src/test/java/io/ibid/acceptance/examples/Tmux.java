@@ -17,7 +17,7 @@ final class Tmux implements AutoCloseable {
 
     Tmux(Path folder) {
         this.folder = folder;
-        Runtime.getRuntime().addShutdownHook(hook); // its terminals would outlive a run that is broken off
+        Runtime.getRuntime().addShutdownHook(hook); // its terminals would outlive a run that is interrupted
     }
 
     private String socket() {

@@ -1,9 +1,9 @@
 package io.ibid.acceptance.mesh;
 
-import static io.ibid.acceptance.mesh.Scene.CARS;
+import static io.ibid.acceptance.mesh.Fixture.CARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.diagnosis.Cause;
@@ -26,22 +26,22 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each way in which a connection fails is named on both of its sides, and no longer once it is fixed. */
 @Tag("slow")
 class ConnectionDiagnosisTest {
-    private final Scene scene = new Scene();
+    private final Fixture fixture = new Fixture();
 
     @TempDir
     private Path folder;
 
     @AfterEach
     void close() throws Exception {
-        scene.close();
+        fixture.close();
     }
 
     private Member peer(String name) {
-        return scene.peer(name).subscribe(CARS);
+        return fixture.peer(name).subscribe(CARS);
     }
 
     private Member peer(String name, SharedKey key) {
-        return scene.peer(name, options -> options.sharing(key)).subscribe(CARS);
+        return fixture.peer(name, options -> options.sharing(key)).subscribe(CARS);
     }
 
     @Test
@@ -57,7 +57,7 @@ class ConnectionDiagnosisTest {
     @Test
     void another_database() {
         Member till = peer("till").start();
-        Member stranger = scene.peer("stranger", options -> DatabaseOptions.peer(null, "other"))
+        Member stranger = fixture.peer("stranger", options -> DatabaseOptions.peer(null, "other"))
                 .subscribe(CARS)
                 .start(till.address());
         assertThat(stranger.awaitCauses(Cause.OTHER_DATABASE).getFirst())
@@ -72,9 +72,9 @@ class ConnectionDiagnosisTest {
 
     @Test
     void another_key() {
-        SharedKey key = Scene.newKey();
+        SharedKey key = Fixture.newKey();
         Member till = peer("till", key).start();
-        Member stranger = peer("stranger", Scene.newKey()).start(till.address());
+        Member stranger = peer("stranger", Fixture.newKey()).start(till.address());
         stranger.awaitCauses(Cause.OTHER_KEY);
         till.awaitCauses(Cause.OTHER_KEY);
 
@@ -85,18 +85,18 @@ class ConnectionDiagnosisTest {
 
     @Test
     void a_key_on_one_side_only() {
-        Member keyed = peer("keyed", Scene.newKey()).start();
+        Member keyed = peer("keyed", Fixture.newKey()).start();
         peer("plain").start(keyed.address()).awaitCauses(Cause.OTHER_KEY);
         keyed.awaitCauses(Cause.OTHER_KEY);
 
         Member plain = peer("plain").start();
-        peer("keyed", Scene.newKey()).start(plain.address()).awaitCauses(Cause.OTHER_KEY);
+        peer("keyed", Fixture.newKey()).start(plain.address()).awaitCauses(Cause.OTHER_KEY);
         plain.awaitCauses(Cause.OTHER_KEY);
     }
 
     @Test
     void a_probe_of_the_port_is_no_finding() throws Exception {
-        SharedKey key = Scene.newKey();
+        SharedKey key = Fixture.newKey();
         Member till = peer("till", key).start();
         peer("kitchen", key).start(till.address()).awaitHealthy(1);
         try (Socket probe = new Socket(
@@ -123,7 +123,7 @@ class ConnectionDiagnosisTest {
 
     @Test
     void a_port_that_refuses_until_a_peer_listens_there() throws Exception {
-        String address = Scene.closedPort();
+        String address = Fixture.closedPort();
         Member till = peer("till").start(address);
         assertThat(till.awaitCauses(Cause.PORT_BLOCKED).getFirst()).contains(address, "refused");
         peer("kitchen").database.sync().start(List.of(address), List.of());
@@ -144,14 +144,14 @@ class ConnectionDiagnosisTest {
                         .with(TransportThreshold.TLS_HANDSHAKE_MS, 100)
                         .install();
                 ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Member till = peer("till", Scene.newKey()).start("127.0.0.1:" + silent.getLocalPort());
+            Member till = peer("till", Fixture.newKey()).start("127.0.0.1:" + silent.getLocalPort());
             assertThat(till.awaitCauses(Cause.PORT_BLOCKED).getFirst()).contains("no response");
         }
     }
 
     @Test
     void an_address_that_leads_to_the_peer_itself() throws Exception {
-        List<String> own = List.of(Scene.closedPort());
+        List<String> own = List.of(Fixture.closedPort());
         Member till = peer("till");
         till.database.sync().start(own, own);
         assertThat(till.awaitCauses(Cause.WRONG_ADDRESS))
@@ -215,11 +215,11 @@ class ConnectionDiagnosisTest {
     @Test
     void a_copied_folder() throws Exception {
         Path original = folder.resolve("original");
-        Member till = scene.peer("till", options -> DatabaseOptions.peer(original, "demo"))
+        Member till = fixture.peer("till", options -> DatabaseOptions.peer(original, "demo"))
                 .subscribe(CARS)
                 .start();
         Path copy = folder.resolve("copy");
-        scene.peer("copy", options -> DatabaseOptions.peer(copy, "demo"))
+        fixture.peer("copy", options -> DatabaseOptions.peer(copy, "demo"))
                 .database
                 .close();
         try (Stream<Path> files = Files.list(original.resolve("ditto_auth"))) {
@@ -230,7 +230,7 @@ class ConnectionDiagnosisTest {
                         StandardCopyOption.REPLACE_EXISTING);
             }
         }
-        scene.peer("copy", options -> DatabaseOptions.peer(copy, "demo"))
+        fixture.peer("copy", options -> DatabaseOptions.peer(copy, "demo"))
                 .subscribe(CARS)
                 .start(till.address())
                 .awaitCauses(Cause.COPIED_DEVICE);

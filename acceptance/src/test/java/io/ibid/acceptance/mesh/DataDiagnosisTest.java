@@ -1,9 +1,9 @@
 package io.ibid.acceptance.mesh;
 
-import static io.ibid.acceptance.mesh.Scene.CARS;
+import static io.ibid.acceptance.mesh.Fixture.CARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
@@ -24,20 +24,20 @@ class DataDiagnosisTest {
     private static final String ORDERS = "SELECT * FROM orders";
     private static final String NEW_CAR = "INSERT INTO cars DOCUMENTS ({'colour': 'blue'})";
 
-    private final Scene scene = new Scene();
+    private final Fixture fixture = new Fixture();
 
     @TempDir
     private Path folder;
 
     @AfterEach
     void close() throws Exception {
-        scene.close();
+        fixture.close();
     }
 
     @Test
     void no_subscription() {
-        Member till = scene.peer("till").subscribe(CARS).start();
-        Member kitchen = scene.peer("kitchen").start(till.address());
+        Member till = fixture.peer("till").subscribe(CARS).start();
+        Member kitchen = fixture.peer("kitchen").start(till.address());
         assertThat(kitchen.awaitCauses(Cause.NO_SUBSCRIPTION))
                 .containsExactly("This peer has no subscription, so it receives no documents.");
         till.awaitCauses(Cause.NO_SUBSCRIPTION);
@@ -49,9 +49,9 @@ class DataDiagnosisTest {
 
     @Test
     void a_relay_that_lacks_the_collection_and_then_a_part_of_it() {
-        Member relay = scene.peer("relay").subscribe(ORDERS).start();
-        Member till = scene.peer("till").subscribe(CARS).start(relay.address());
-        Member kitchen = scene.peer("kitchen").subscribe(CARS).start(relay.address());
+        Member relay = fixture.peer("relay").subscribe(ORDERS).start();
+        Member till = fixture.peer("till").subscribe(CARS).start(relay.address());
+        Member kitchen = fixture.peer("kitchen").subscribe(CARS).start(relay.address());
         till.execute(NEW_CAR);
         for (Member member : List.of(till, relay, kitchen)) {
             assertThat(member.awaitCauses(Cause.NARROW_RELAY))
@@ -62,7 +62,7 @@ class DataDiagnosisTest {
         assertThat(kitchen.findings().getFirst().get("peer")).isEqualTo(Value.of(relay.database.peerKey()));
 
         relay.subscribe(RED_CARS);
-        Scene.await(
+        Fixture.await(
                 () -> kitchen.awaitCauses(Cause.NARROW_RELAY).getFirst(),
                 message -> message.contains("only some documents"));
         assertThat(kitchen.execute(CARS)).isEmpty();
@@ -74,22 +74,22 @@ class DataDiagnosisTest {
 
     @Test
     void a_writer_that_does_not_subscribe_behind_a_narrow_relay() {
-        Member relay = scene.peer("relay").subscribe(ORDERS).start();
-        Member sensor = scene.peer("sensor").subscribe(ORDERS).start(relay.address());
-        Member display = scene.peer("display").subscribe(CARS).start(relay.address());
+        Member relay = fixture.peer("relay").subscribe(ORDERS).start();
+        Member sensor = fixture.peer("sensor").subscribe(ORDERS).start(relay.address());
+        Member display = fixture.peer("display").subscribe(CARS).start(relay.address());
         sensor.execute(NEW_CAR);
         List.of(sensor, relay, display).forEach(member -> member.awaitCauses(Cause.NARROW_RELAY));
     }
 
     @Test
     void a_narrow_relay_is_harmless_beside_a_wide_one_or_between_narrow_ends() {
-        Member narrow = scene.peer("narrow").subscribe(RED_CARS).start();
-        Member wide = scene.peer("wide").subscribe(CARS).start();
-        Member till = scene.peer("till").subscribe(CARS).start(narrow.address(), wide.address());
-        Member kitchen = scene.peer("kitchen").subscribe(CARS).start(narrow.address(), wide.address());
-        Member leaf = scene.peer("leaf").subscribe(RED_CARS).start(narrow.address());
+        Member narrow = fixture.peer("narrow").subscribe(RED_CARS).start();
+        Member wide = fixture.peer("wide").subscribe(CARS).start();
+        Member till = fixture.peer("till").subscribe(CARS).start(narrow.address(), wide.address());
+        Member kitchen = fixture.peer("kitchen").subscribe(CARS).start(narrow.address(), wide.address());
+        Member leaf = fixture.peer("leaf").subscribe(RED_CARS).start(narrow.address());
         for (Member member : List.of(narrow, wide, till, kitchen, leaf)) {
-            Scene.await(
+            Fixture.await(
                     () -> member.database.mesh().graph().others(),
                     others -> others.size() == 4 && others.stream().allMatch(other -> other.subscriptions() != null));
             member.awaitCauses();
@@ -98,9 +98,9 @@ class DataDiagnosisTest {
 
     @Test
     void a_gateway_that_does_not_carry_a_collection_to_the_server() {
-        Member server = scene.server(folder).start();
-        Member gateway = scene.peer("gateway").subscribe(ORDERS).start(server.address());
-        Member till = scene.peer("till").subscribe(CARS).start(gateway.address());
+        Member server = fixture.server(folder).start();
+        Member gateway = fixture.peer("gateway").subscribe(ORDERS).start(server.address());
+        Member till = fixture.peer("till").subscribe(CARS).start(gateway.address());
         assertThat(till.awaitCauses(Cause.NARROW_RELAY).getFirst())
                 .contains("\"gateway\"", "between this peer and the server");
         gateway.awaitCauses(Cause.NARROW_RELAY);
@@ -112,25 +112,25 @@ class DataDiagnosisTest {
 
     @Test
     void an_app_can_observe_the_findings() {
-        Member till = scene.peer("till").start();
+        Member till = fixture.peer("till").start();
         AtomicInteger findings = new AtomicInteger(-1);
         till.database.observe(
                 "SELECT * FROM system:sync_diagnosis",
                 Value.Struct.EMPTY,
                 ExecuteOptions.FLEXIBLE,
                 result -> findings.set(result.rest().size()));
-        Scene.await(findings::get, count -> count == 1);
+        Fixture.await(findings::get, count -> count == 1);
         till.subscribe(CARS);
-        Scene.await(findings::get, count -> count == 0);
+        Fixture.await(findings::get, count -> count == 0);
     }
 
     @Test
     void a_sync_scope() {
-        Member till = scene.peer("till").subscribe(CARS).start();
+        Member till = fixture.peer("till").subscribe(CARS).start();
         till.execute(
                 "ALTER SYSTEM SET user_collection_sync_scopes = {'cars': 'LocalPeerOnly', 'drafts': 'LocalPeerOnly'}");
         till.execute(NEW_CAR);
-        Member kitchen = scene.peer("kitchen").subscribe(CARS).start(till.address());
+        Member kitchen = fixture.peer("kitchen").subscribe(CARS).start(till.address());
         assertThat(till.awaitCauses(Cause.SYNC_SCOPE))
                 .as("nobody wants the drafts")
                 .singleElement()
@@ -146,8 +146,8 @@ class DataDiagnosisTest {
 
     @Test
     void a_scope_that_excludes_the_server_is_quiet_until_a_device_expects_the_collection_from_it() {
-        Member server = scene.server(folder).start();
-        Member till = scene.peer("till").subscribe(CARS);
+        Member server = fixture.server(folder).start();
+        Member till = fixture.peer("till").subscribe(CARS);
         till.execute("ALTER SYSTEM SET user_collection_sync_scopes = {'drafts': 'LocalPeerOnly'}");
         till.execute("INSERT INTO drafts DOCUMENTS ({'_id': 1})");
         till.start(server.address()).execute(NEW_CAR);
@@ -155,7 +155,7 @@ class DataDiagnosisTest {
         till.awaitHealthy(1);
         server.awaitHealthy(1);
 
-        scene.peer("office").subscribe("SELECT * FROM drafts").start(server.address());
+        fixture.peer("office").subscribe("SELECT * FROM drafts").start(server.address());
         assertThat(server.awaitCauses(Cause.SYNC_SCOPE))
                 .singleElement()
                 .asString()
@@ -166,8 +166,8 @@ class DataDiagnosisTest {
     void a_document_that_is_set_aside() {
         try (Tuning.Scope scope =
                 Tuning.production().with(SyncThreshold.ENTRY_BYTES, 1_000).install()) {
-            Member till = scene.peer("till").subscribe(CARS).start();
-            Member kitchen = scene.peer("kitchen").subscribe(CARS).start(till.address());
+            Member till = fixture.peer("till").subscribe(CARS).start();
+            Member kitchen = fixture.peer("kitchen").subscribe(CARS).start(till.address());
             till.execute("INSERT INTO cars DOCUMENTS ({'_id': 1, 'notes': '" + "x".repeat(2_000) + "'})");
             assertThat(till.awaitCauses(Cause.DOCUMENTS_SET_ASIDE).getFirst())
                     .contains("A document of \"cars\"", "documentTooBig");

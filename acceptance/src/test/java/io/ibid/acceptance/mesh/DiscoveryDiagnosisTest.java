@@ -1,9 +1,9 @@
 package io.ibid.acceptance.mesh;
 
-import static io.ibid.acceptance.mesh.Scene.CARS;
+import static io.ibid.acceptance.mesh.Fixture.CARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.core.threshold.DiagnosisThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.diagnosis.Cause;
@@ -20,23 +20,23 @@ import org.junit.jupiter.api.Test;
 class DiscoveryDiagnosisTest {
     private final Tuning.Scope impatient =
             Tuning.production().with(DiagnosisThreshold.FIRST_SEARCH_MS, 1).install();
-    private final Scene scene = new Scene();
-    private final SharedKey key = Scene.newKey();
+    private final Fixture fixture = new Fixture();
+    private final SharedKey key = Fixture.newKey();
 
     @AfterEach
     void close() throws Exception {
         try (impatient) {
-            scene.close();
+            fixture.close();
         }
     }
 
     @Test
     void strangers_are_reported_by_the_peer_that_is_alone_and_not_by_the_healthy_mesh() {
-        Member till = scene.lanPeer("till", key, "demo", 0);
-        Member kitchen = scene.lanPeer("kitchen", key, "demo", 0);
-        scene.lanPeer("other key", Scene.newKey(), "demo", 0).awaitCauses(Cause.OTHER_KEY);
-        scene.lanPeer("other database", key, "other", 0).awaitCauses(Cause.OTHER_DATABASE);
-        Member bar = scene.lanPeer("bar", key, "demo", 7);
+        Member till = fixture.lanPeer("till", key, "demo", 0);
+        Member kitchen = fixture.lanPeer("kitchen", key, "demo", 0);
+        fixture.lanPeer("other key", Fixture.newKey(), "demo", 0).awaitCauses(Cause.OTHER_KEY);
+        fixture.lanPeer("other database", key, "other", 0).awaitCauses(Cause.OTHER_DATABASE);
+        Member bar = fixture.lanPeer("bar", key, "demo", 7);
         assertThat(bar.awaitCauses(Cause.OTHER_SYNC_GROUP).getFirst()).contains("sync group 7", "(0)");
         till.awaitHealthy(1);
         kitchen.awaitHealthy(1);
@@ -49,7 +49,7 @@ class DiscoveryDiagnosisTest {
     @Tag("long")
     void a_mesh_of_eight_has_no_finding_also_after_one_has_left() {
         List<Member> peers = IntStream.range(0, 8)
-                .mapToObj(i -> scene.lanPeer("till-" + i, key, "demo", 0))
+                .mapToObj(i -> fixture.lanPeer("till-" + i, key, "demo", 0))
                 .toList();
         peers.forEach(peer -> peer.execute("INSERT INTO cars DOCUMENTS ({'colour': 'blue'})"));
         peers.forEach(peer -> peer.awaitCars(8));
@@ -57,19 +57,19 @@ class DiscoveryDiagnosisTest {
 
         peers.getFirst().database.close();
         for (Member peer : peers.subList(1, 8)) {
-            Scene.await(() -> peer.database.mesh().graph().others(), others -> others.size() == 6);
+            Fixture.await(() -> peer.database.mesh().graph().others(), others -> others.size() == 6);
             peer.awaitCauses();
         }
     }
 
     @Test
     void the_lan_without_an_interface() {
-        scene.lanPeer("till", key, "demo", 0, "no-such-interface").awaitCauses(Cause.DISCOVERY_FAILED);
+        fixture.lanPeer("till", key, "demo", 0, "no-such-interface").awaitCauses(Cause.DISCOVERY_FAILED);
     }
 
     @Test
     void the_lan_without_a_credential() {
-        Member till = scene.peer("till").subscribe(CARS);
+        Member till = fixture.peer("till").subscribe(CARS);
         till.database.sync().configureLan(LanMode.MDNS, 0);
         till.database.sync().start(List.of(), List.of());
         till.awaitCauses(Cause.NO_CREDENTIAL);

@@ -1,9 +1,9 @@
 package io.ibid.acceptance.mesh;
 
-import static io.ibid.acceptance.mesh.Scene.CARS;
+import static io.ibid.acceptance.mesh.Fixture.CARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.diagnosis.Cause;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Devices of a server with an identity provider, whose logins fail, end or allow too little. */
 @Tag("slow")
-class LoginDiagnosisTest extends LoginScene {
+class LoginDiagnosisTest extends LoginFixture {
     private volatile int lifetimeSeconds = 3_600;
 
     /** The token {@code right} may read and write cars, and nothing else. */
@@ -42,7 +42,7 @@ class LoginDiagnosisTest extends LoginScene {
     @Test
     void a_wrong_token() {
         server.awaitHealthy(0);
-        Member till = withToken(scene.peer("till"), url, "wrong");
+        Member till = withToken(fixture.peer("till"), url, "wrong");
         assertThat(till.awaitCauses(Cause.LOGIN_REJECTED).getFirst()).contains("rejected the token");
         server.awaitCauses(Cause.LOGIN_REJECTED);
 
@@ -52,15 +52,16 @@ class LoginDiagnosisTest extends LoginScene {
 
     @Test
     void a_database_that_the_server_does_not_have() {
-        withToken(scene.peer("till", options -> DatabaseOptions.peer(null, "other")), url, "right")
+        withToken(fixture.peer("till", options -> DatabaseOptions.peer(null, "other")), url, "right")
                 .awaitCauses(Cause.OTHER_DATABASE);
         server.awaitCauses(Cause.OTHER_DATABASE);
     }
 
     @Test
     void a_server_that_is_down_or_named_by_the_wrong_port() throws IOException {
-        withToken(scene.peer("till"), "http://" + Scene.closedPort(), "right").awaitCauses(Cause.SERVER_UNREACHABLE);
-        scene.peer("kitchen")
+        withToken(fixture.peer("till"), "http://" + Fixture.closedPort(), "right")
+                .awaitCauses(Cause.SERVER_UNREACHABLE);
+        fixture.peer("kitchen")
                 .subscribe(CARS)
                 .start(url.substring("http://".length()))
                 .awaitCauses(Cause.WRONG_ADDRESS);
@@ -68,16 +69,16 @@ class LoginDiagnosisTest extends LoginScene {
 
     @Test
     void a_server_whose_certificate_is_not_trusted() {
-        String secure = scene.server(folder.resolve("secure"))
+        String secure = fixture.server(folder.resolve("secure"))
                 .serve(options -> options.tls(new TlsChoice.FromOwnAuthority(List.of("127.0.0.1"))))
                 .replace("http:", "https:");
-        withToken(scene.peer("till"), secure, "right").awaitCauses(Cause.UNTRUSTED_SERVER);
+        withToken(fixture.peer("till"), secure, "right").awaitCauses(Cause.UNTRUSTED_SERVER);
     }
 
     @Test
     void an_expired_login() throws IOException {
         lifetimeSeconds = 2;
-        Member till = logIn(scene.peer("till").subscribe(CARS)).start(url);
+        Member till = logIn(fixture.peer("till").subscribe(CARS)).start(url);
         assertThat(till.awaitCauses(Cause.LOGIN_EXPIRED).getFirst()).startsWith("This peer's login expired at");
         server.awaitCauses(Cause.LOGIN_EXPIRED);
 
@@ -88,9 +89,9 @@ class LoginDiagnosisTest extends LoginScene {
 
     @Test
     void a_revoked_login() throws IOException {
-        Member till = logIn(scene.peer("till").subscribe(CARS)).start(url);
+        Member till = logIn(fixture.peer("till").subscribe(CARS)).start(url);
         till.awaitHealthy(1);
-        try (ApiClient api = new ApiClient(url, null, Scene.KEY)) {
+        try (ApiClient api = new ApiClient(url, null, Fixture.KEY)) {
             api.call(
                     "POST",
                     "auth/revocations",
@@ -107,7 +108,7 @@ class LoginDiagnosisTest extends LoginScene {
 
     @Test
     void a_collection_that_the_login_may_not_read_or_write() throws IOException {
-        Member till = logIn(scene.peer("till").subscribe(CARS)).start(url);
+        Member till = logIn(fixture.peer("till").subscribe(CARS)).start(url);
         till.awaitHealthy(1);
         till.execute("INSERT INTO system:sync_subscriptions DOCUMENTS ({'query': 'SELECT * FROM wages'})");
         for (Member side : List.of(till, server)) {

@@ -2,7 +2,7 @@ package io.ibid.acceptance.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.core.mesh.Candidate;
 import io.ibid.core.threshold.ChooserThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tills of two shops with real logins and TLS links. Only those that name the server's URL have an uplink. */
 @Tag("slow")
-class ShopPathsTest extends LoginScene {
+class ShopPathsTest extends LoginFixture {
     private static final String ORDERS = "SELECT * FROM orders";
 
     /** The token lists the user's shops. Everybody may read the menu. */
@@ -30,7 +30,7 @@ class ShopPathsTest extends LoginScene {
     }
 
     private Member till(String name, String shops) throws IOException {
-        return logIn(scene.peer(name).subscribe(ORDERS).subscribe("SELECT * FROM menu"), shops);
+        return logIn(fixture.peer(name).subscribe(ORDERS).subscribe("SELECT * FROM menu"), shops);
     }
 
     private static void takeOrder(Member till, String shop, int number) {
@@ -38,7 +38,7 @@ class ShopPathsTest extends LoginScene {
     }
 
     private static void awaitOrders(Member till, int count) {
-        Scene.await(() -> till.execute(ORDERS), rows -> rows.size() == count);
+        Fixture.await(() -> till.execute(ORDERS), rows -> rows.size() == count);
     }
 
     @Test
@@ -88,7 +88,7 @@ class ShopPathsTest extends LoginScene {
         Member north = till("north till", "'north'").start(gateway.address());
         takeOrder(north, "'north'", 1);
         awaitOrders(server, 1);
-        Scene.await(() -> server.database.mesh().graph().others(), others -> others.size() == 2);
+        Fixture.await(() -> server.database.mesh().graph().others(), others -> others.size() == 2);
         List.of(server, gateway, north).forEach(Member::awaitCauses);
 
         Member south = till("south till", "'south'").start(gateway.address());
@@ -102,11 +102,11 @@ class ShopPathsTest extends LoginScene {
 
     @Test
     void a_lost_link_is_connecting_before_the_remaining_relay_is_blamed() throws IOException {
-        Member kitchen = logIn(scene.peer("kitchen").subscribe(ORDERS + " WHERE open"), "'north'")
+        Member kitchen = logIn(fixture.peer("kitchen").subscribe(ORDERS + " WHERE open"), "'north'")
                 .start();
         Member first = till("first", "'north'").start(kitchen.address());
         Member second = till("second", "'north'").start(kitchen.address(), first.address());
-        Scene.await(
+        Fixture.await(
                 () -> kitchen.database.mesh().graph().others(),
                 others -> others.size() == 2
                         && others.stream().allMatch(other -> other.connections().size() == 2));

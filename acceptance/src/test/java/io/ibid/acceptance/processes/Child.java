@@ -24,7 +24,7 @@ import java.util.regex.Pattern;
 public final class Child implements AutoCloseable {
     public static final String API_KEY = "key-of-the-process-tests";
 
-    /** Ended with this JVM, however a run is broken off. */
+    /** Ended with this JVM, however a run is interrupted. */
     private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();
 
     static {
@@ -219,7 +219,7 @@ public final class Child implements AutoCloseable {
         signal("STOP");
     }
 
-    /** Lets a frozen process go on. */
+    /** Lets a frozen process continue. */
     void thaw() throws IOException, InterruptedException {
         signal("CONT");
     }

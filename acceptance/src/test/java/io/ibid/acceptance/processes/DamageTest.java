@@ -53,7 +53,7 @@ class DamageTest {
         }
     }
 
-    /** Also to a partner that asks for what is damaged as well, and is told so. */
+    /** Also to a remote peer that asks for what is damaged as well, and is told so. */
     private void peersGetWhatIsWhole(Child server, Path table) throws Exception {
         try (Child modest = peer("modest", server, "things");
                 Child greedy = peer("greedy", server, "damaged")) {

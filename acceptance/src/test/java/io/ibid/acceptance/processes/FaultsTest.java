@@ -53,7 +53,7 @@ class FaultsTest {
     }
 
     @Test
-    void a_middle_that_stands_still_longer_than_its_partners_wait_goes_on_where_it_was() throws Exception {
+    void a_middle_that_stands_still_longer_than_its_remote_peers_wait_goes_on_where_it_was() throws Exception {
         whileAllWrite(chain -> frozen(chain, FROZEN_MS));
     }
 

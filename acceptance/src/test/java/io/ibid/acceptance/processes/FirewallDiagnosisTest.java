@@ -3,7 +3,7 @@ package io.ibid.acceptance.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Programs;
-import io.ibid.acceptance.mesh.Scene;
+import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.processes.VirtualNetwork.Host;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.SharedKey;
@@ -72,7 +72,7 @@ class FirewallDiagnosisTest {
         long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
         while (true) {
             List<Value.Struct> findings = node.execute("SELECT * FROM system:sync_diagnosis");
-            if (Scene.texts(findings, "cause").equals(List.of(causes))) {
+            if (Fixture.texts(findings, "cause").equals(List.of(causes))) {
                 return;
             }
             assertThat(deadlineNs - System.nanoTime())

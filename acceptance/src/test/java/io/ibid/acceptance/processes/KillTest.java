@@ -18,10 +18,10 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * {@code kill -9} of a server, a relay and a leaf while all three write and sync.
  *
- * <p>To know what was under way when a process died, it is stopped first ({@code kill -STOP}, at a random moment) and the cables are
+ * <p>To know what was in flight when a process died, it is stopped first ({@code kill -STOP}, at a random moment) and the cables are
  * held: writes that wait for an answer now will never get it, and the bytes of a unit that are on a cable now have been sent and never
  * arrive. Only then it is killed; what it had in memory is as lost as if the two signals were one. A moment at which nothing was under
- * way does not count and the process goes on.
+ * way does not count and the process continues.
  */
 @Tag("slow")
 class KillTest {
@@ -36,7 +36,7 @@ class KillTest {
     @TempDir
     private Path folder;
 
-    /** What was under way when a process was killed. */
+    /** What was in flight when a process was killed. */
     private record Strike(int writes, long unitBytes, int tries) {}
 
     @Test
@@ -78,7 +78,7 @@ class KillTest {
                     some.forEach(writer -> threads.add(Thread.ofPlatform().start(writer))));
             Thread.sleep(random.nextInt(200, 900));
             strike = strike(chain, victim, writers.get(victim.ordinal()), name);
-            Thread.sleep(random.nextInt(200)); // the others go on
+            Thread.sleep(random.nextInt(200)); // the others continue
             writers.forEach(some -> some.forEach(Writer::stop));
             for (Thread thread : threads) {
                 thread.join();
@@ -140,7 +140,7 @@ class KillTest {
                 .toList();
     }
 
-    /** Kills at a moment at which a write of the victim and a unit to or from it are under way. */
+    /** Kills at a moment at which a write of the victim and a unit to or from it are in flight. */
     private Strike strike(Chain chain, Role role, List<Writer> writers, String name) throws Exception {
         Child victim = chain.member(role);
         List<SlowCable> cables = chain.cables(role);

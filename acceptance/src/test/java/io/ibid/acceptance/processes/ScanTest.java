@@ -136,7 +136,7 @@ class ScanTest {
                 }
             }
         }
-        // An answer that broke off would end elsewhere.
+        // An answer that was interrupted would end elsewhere.
         assertThat(new String(last, StandardCharsets.UTF_8)).endsWith("}");
         return bytes;
     }

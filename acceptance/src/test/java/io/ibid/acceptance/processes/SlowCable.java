@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * A cable that takes its time and can hold what is on it: bytes that one end has sent and the other has not been given are known, so a
- * test can kill a peer exactly while a unit is under way. Any thread.
+ * test can kill a peer exactly while a unit is in flight. Any thread.
  */
 final class SlowCable implements AutoCloseable {
     /** Greetings aside, everything but the content of a unit (CHUNK) takes a few bytes: ACK, CREDIT, PING, the closing CUT. */

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a peer tells of its partners, while these come, fall behind and vanish. */
+/** What a peer tells of its remote peers, while these come, fall behind and vanish. */
 @Timeout(300)
 @Tag("slow")
 class StatusTest {

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 final class StoreFiles {
     private StoreFiles() {}
 
-    /** The table files of the database {@code demo} in a data folder. */
+    /** The SST files of the database {@code demo} in a data folder. */
     static List<Path> tables(Path data) throws IOException {
         return files(data, ".sst");
     }

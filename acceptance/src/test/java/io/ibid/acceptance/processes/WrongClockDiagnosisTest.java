@@ -2,8 +2,8 @@ package io.ibid.acceptance.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.mesh.Scene;
-import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.acceptance.mesh.Fixture;
+import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.peer.runtime.diagnosis.Cause;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,9 +24,9 @@ class WrongClockDiagnosisTest {
     void both_sides_report_a_wrong_clock_until_it_is_corrected() throws Exception {
         WrongClock clock = new WrongClock(folder);
         clock.jumpTo(Duration.ofHours(3));
-        try (Scene scene = new Scene();
+        try (Fixture fixture = new Fixture();
                 Team team = new Team(folder)) {
-            Member till = scene.peer("till").subscribe(Scene.CARS).start();
+            Member till = fixture.peer("till").subscribe(Fixture.CARS).start();
             String address = till.address();
             String[] arguments = {
                 "peer",
@@ -39,7 +39,7 @@ class WrongClockDiagnosisTest {
                 "--connect",
                 address,
                 "--subscribe",
-                Scene.CARS
+                Fixture.CARS
             };
             try (Child fast = Child.startWithClock("fast", folder, clock, arguments)) {
                 assertThat(till.awaitCauses(Cause.WRONG_CLOCK).getFirst()).contains("3 hours ahead of this peer's");

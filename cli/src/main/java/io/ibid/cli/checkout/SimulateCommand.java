@@ -3,12 +3,12 @@ package io.ibid.cli.checkout;
 import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.ThresholdCoverage;
-import io.ibid.simulation.Climate;
-import io.ibid.simulation.FailoverWorld;
+import io.ibid.simulation.FailoverRun;
 import io.ibid.simulation.Rule;
+import io.ibid.simulation.RunOptions;
 import io.ibid.simulation.Shrinking;
-import io.ibid.simulation.World;
-import io.ibid.simulation.Worlds;
+import io.ibid.simulation.SimulationRun;
+import io.ibid.simulation.SimulationRuns;
 import io.ibid.simulation.oracle.Shares;
 import io.ibid.simulation.oracle.Violation;
 import java.io.PrintWriter;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code ./ibid simulate}: the unmodified core in a seeded world of lossy links, partitions, crashes and power cuts. */
+/** {@code ./ibid simulate}: the unmodified core in a seeded run of lossy links, partitions, crashes and power cuts. */
 @Command(
         name = "simulate",
         description = {
@@ -48,7 +48,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid simulate --long                             5000 seeds and one large run: 10 to 15 minutes on 2 cores"
         })
 public final class SimulateCommand implements Callable<Integer> {
-    /** Histories of a single document before each world. Storms have none, since they would repeat those of the same seeds without a storm. */
+    /** Histories of a single document before each run. Storms have none, since they would repeat those of the same seeds without a storm. */
     private static final int HISTORIES = 50;
 
     private static final Pattern RANGE = Pattern.compile("(-?\\d{1,18})\\.\\.(-?\\d{1,18})");
@@ -56,8 +56,8 @@ public final class SimulateCommand implements Callable<Integer> {
     private static final long LAST = 20;
     private static final long LONG_LAST = 5_000;
     private static final int SEEDS_PER_LINE = 100;
-    /** So many worlds must have heard everything that peers can say; in fewer, chance may leave something out. */
-    private static final int HEARING_WORLDS = 200;
+    /** So many runs must have heard everything that peers can say; in fewer, chance may leave something out. */
+    private static final int HEARING_RUNS = 200;
 
     private static final int PEERS_MAX = 1_000;
     private static final int DOCUMENTS = 1_000;
@@ -104,7 +104,7 @@ public final class SimulateCommand implements Callable<Integer> {
             description =
                     "With tiny, each seed shrinks the sizes, counts and times at which the engine takes another path, and some"
                             + " runs restore folders from backups. Default: mixed, which is tiny for odd seeds; production with --break.")
-    private Climate.@Nullable Thresholds thresholds;
+    private RunOptions.@Nullable Thresholds thresholds;
 
     @Option(names = "--trace", description = "Print everything that happens. Only with --seed.")
     private boolean traced;
@@ -146,7 +146,7 @@ public final class SimulateCommand implements Callable<Integer> {
             // Simulated disks fail all the time; that the databases say so is no news here. Read when logging starts.
             System.setProperty("ibid.log", "OFF");
         }
-        // Started here: when several worlds start it at once, SLF4J prints a warning.
+        // Started here: when several runs start it at once, SLF4J prints a warning.
         LoggerFactory.getILoggerFactory();
         if (isCluster || ablation.has(Ablation.Switch.NOFENCE)) {
             return failovers(range, ablation);
@@ -170,7 +170,7 @@ public final class SimulateCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         TreeSet<String> messages = new TreeSet<>();
         SortedMap<String, Shares.Share> shares = new TreeMap<>();
-        Worlds.run(range[0], range[1], climate(peersOfEach, ablation), isStormy ? 0 : HISTORIES, report -> {
+        SimulationRuns.run(range[0], range[1], options(peersOfEach, ablation), isStormy ? 0 : HISTORIES, report -> {
             if (report.violation() != null) {
                 report.trace().forEach(out::println);
                 report.syncState().forEach(out::println);
@@ -187,12 +187,12 @@ public final class SimulateCommand implements Callable<Integer> {
             out.flush();
         });
         if (broken == null && range[1] > range[0]) {
-            requireNoViolation(Worlds.logins(range[0]));
+            requireNoViolation(SimulationRuns.logins(range[0]));
             out.println("logins, expiry and revocation: no violations");
         }
-        boolean mustHearAll = broken == null && range[1] - range[0] >= HEARING_WORLDS - 1;
+        boolean mustHearAll = broken == null && range[1] - range[0] >= HEARING_RUNS - 1;
         if (mustHearAll) {
-            Worlds.scenes(range[0], report -> {
+            SimulationRuns.scenarios(range[0], report -> {
                 requireNoViolation(report);
                 messages.addAll(report.messages());
             });
@@ -200,14 +200,14 @@ public final class SimulateCommand implements Callable<Integer> {
         if (range[1] > range[0]) {
             out.println("documents checked: " + Shares.describe(shares));
             out.println("messages seen: " + String.join(", ", messages));
-            out.println("messages never seen: " + String.join(", ", Worlds.unseen(messages)));
+            out.println("messages never seen: " + String.join(", ", SimulationRuns.unseen(messages)));
         }
         if (mustHearAll) {
             requireAll(messages);
         }
     }
 
-    private void requireNoViolation(World.Report scenario) {
+    private void requireNoViolation(SimulationRun.Report scenario) {
         if (scenario.violation() != null) {
             PrintWriter out = spec.commandLine().getOut();
             scenario.trace().forEach(out::println);
@@ -216,22 +216,24 @@ public final class SimulateCommand implements Callable<Integer> {
         }
     }
 
-    private Climate climate(int peersOfEach, Ablation ablation) {
-        Climate.Thresholds standard = broken == null ? Climate.Thresholds.MIXED : Climate.Thresholds.PRODUCTION;
-        Climate climate = new Climate(peersOfEach, ablation, isStormy, thresholds == null ? standard : thresholds);
-        return inShops ? climate.inShops() : climate;
+    private RunOptions options(int peersOfEach, Ablation ablation) {
+        RunOptions.Thresholds standard =
+                broken == null ? RunOptions.Thresholds.MIXED : RunOptions.Thresholds.PRODUCTION;
+        RunOptions options =
+                new RunOptions(peersOfEach, ablation, isStormy, thresholds == null ? standard : thresholds);
+        return inShops ? options.inShops() : options;
     }
 
-    /** What nobody ever said was not tried: the worlds prove less than they seem to. */
+    /** What nobody ever said was not tried: the runs prove less than they seem to. */
     static void requireAll(SortedSet<String> messages) {
-        List<String> unseen = Worlds.unseen(messages);
+        List<String> unseen = SimulationRuns.unseen(messages);
         if (!unseen.isEmpty()) {
             throw CommandFailure.failure("no invariant was violated, but these messages were never sent: "
                     + String.join(", ", unseen) + "; the runs did not cover them");
         }
     }
 
-    /** Many worlds, and one of many peers. */
+    /** Many runs, and one of many peers. */
     private int lasting(long[] range) {
         if (broken != null || isStormy || traced || shrunk) {
             throw CommandFailure.usage("--long can only be combined with --seed, --seeds and --peers");
@@ -243,7 +245,7 @@ public final class SimulateCommand implements Callable<Integer> {
         int crowd = peers == 0 ? PEERS_MAX : peers;
         out.println("one run of " + crowd + " peers that share " + DOCUMENTS + " documents");
         out.flush();
-        World.Report report = Worlds.crowd(range[0], crowd, DOCUMENTS, progress -> {
+        SimulationRun.Report report = SimulationRuns.crowd(range[0], crowd, DOCUMENTS, progress -> {
             out.println("  " + progress);
             out.flush();
         });
@@ -267,8 +269,8 @@ public final class SimulateCommand implements Callable<Integer> {
         }
         PrintWriter out = spec.commandLine().getOut();
         for (long next = range[0]; next <= range[1]; next++) {
-            FailoverWorld.Report report =
-                    FailoverWorld.run(next, ablation, new ThresholdCoverage(), traced ? out::println : line -> {});
+            FailoverRun.Report report =
+                    FailoverRun.run(next, ablation, new ThresholdCoverage(), traced ? out::println : line -> {});
             if (report.violation() != null && !traced) {
                 report.trace().forEach(out::println);
             }
@@ -287,9 +289,9 @@ public final class SimulateCommand implements Callable<Integer> {
             throw CommandFailure.usage("--trace and --shrink need --seed");
         }
         PrintWriter out = spec.commandLine().getOut();
-        Climate climate = climate(peers, ablation);
-        World.Report report =
-                shrunk ? Shrinking.shrink(only, climate, out::println) : World.run(only, climate, out::println);
+        RunOptions options = options(peers, ablation);
+        SimulationRun.Report report =
+                shrunk ? Shrinking.shrink(only, options, out::println) : SimulationRun.run(only, options, out::println);
         if (report == null) {
             out.println("seed " + only + ": no violations");
             return 0;

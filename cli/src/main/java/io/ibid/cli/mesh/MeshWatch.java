@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import org.jline.terminal.Attributes;
 import org.jline.terminal.Terminal;
 
-/** {@code status --watch}: asks for the mesh and its findings every second. It goes on asking while the peer does not respond. */
+/** {@code status --watch}: asks for the mesh and its findings every second. It continues asking while the peer does not respond. */
 public final class MeshWatch {
     private static final long INTERVAL_MS = 1_000;
     private static final long KEY_WAIT_MS = 100;

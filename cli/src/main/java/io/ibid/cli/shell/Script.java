@@ -11,7 +11,7 @@ import java.io.Reader;
  * Reads what to run from a stream. A semicolon or the end of the stream ends a statement; a line that begins with a dot where a statement
  * could begin is a dot command. The first error ends the script.
  *
- * <p>An empty line ends a statement that only reads. A statement that writes goes on after it, since its WHERE may follow, unless the
+ * <p>An empty line ends a statement that only reads. A statement that writes continues after it, since its WHERE may follow, unless the
  * statement is whole and the next line begins another one.
  */
 final class Script {

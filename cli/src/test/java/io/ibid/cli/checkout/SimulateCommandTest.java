@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.cli.Main;
 import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.simulation.Worlds;
+import io.ibid.simulation.SimulationRuns;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;
@@ -71,7 +71,7 @@ class SimulateCommandTest {
 
     @Test
     @Tag("slow")
-    void a_world_that_goes_wrong_is_shrunk() {
+    void a_run_that_goes_wrong_is_shrunk() {
         assertThat(run("simulate", "--seed", "1", "--break", "halfunit", "--shrink"))
                 .isEqualTo(1);
         assertThat(out.toString()).contains("# only the first ").contains("  begin  ");
@@ -79,7 +79,7 @@ class SimulateCommandTest {
 
     @Test
     @Tag("slow")
-    void the_long_form_runs_many_seeds_and_one_world_of_many_peers_and_says_how_far_it_is() {
+    void the_long_form_runs_many_seeds_and_one_run_of_many_peers_and_says_how_far_it_is() {
         assertThat(run("simulate", "--long", "--seeds", "7..9", "--peers", "2")).isZero();
         assertThat(out.toString().lines())
                 .contains("seeds 7 to 9: no violations", "one run of 2 peers that share 1000 documents")
@@ -89,10 +89,10 @@ class SimulateCommandTest {
                 .startsWith("seed 7: 2 peers");
     }
 
-    /** Two hundred worlds would take minutes, so the judgement is asked for alone. */
+    /** Two hundred runs would take minutes, so the judgement is asked for alone. */
     @Test
-    void many_worlds_in_which_something_was_never_said_have_failed() {
-        TreeSet<String> messages = new TreeSet<>(Worlds.unseen(new TreeSet<>()));
+    void many_runs_in_which_something_was_never_said_have_failed() {
+        TreeSet<String> messages = new TreeSet<>(SimulationRuns.unseen(new TreeSet<>()));
         SimulateCommand.requireAll(messages);
         messages.removeAll(List.of("NEED", "RESET CHAIN"));
         assertThatThrownBy(() -> SimulateCommand.requireAll(messages))

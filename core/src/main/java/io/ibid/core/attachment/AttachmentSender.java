@@ -54,7 +54,7 @@ final class AttachmentSender {
             AttachmentId id,
             long atMs,
             @Nullable Content content,
-            @Nullable Landing landing) {}
+            @Nullable PartialDownload download) {}
 
     /** A chunk that is being sent: in the frame in which it was read when the link is fast, else in smaller ones. */
     private static final class Piece {
@@ -258,7 +258,7 @@ final class AttachmentSender {
                 || ChannelThreshold.ATTACHMENT_ACCESS_CACHE_MS.isExceededBy(now() - known.atMs())) {
             boolean isServed = isAllowed(id);
             known = new Served(
-                    id, now(), isServed ? inventory.content(id) : null, isServed ? fetches.landing(id) : null);
+                    id, now(), isServed ? inventory.content(id) : null, isServed ? fetches.download(id) : null);
             served = known;
         }
         return known;
@@ -283,11 +283,11 @@ final class AttachmentSender {
             some.add(jobs.remove());
         }
         Content content = from.content();
-        Landing landing = from.landing();
-        Shape shape = content != null ? new Shape(content.length()) : landing != null ? landing.shape : null;
+        PartialDownload download = from.download();
+        Shape shape = content != null ? new Shape(content.length()) : download != null ? download.shape : null;
         for (Job job : some) {
             boolean isWhole = content != null && shape != null && job.number() < shape.chunks();
-            if (!isWhole && (landing == null || !landing.present.get(job.number()))) {
+            if (!isWhole && (download == null || !download.present.get(job.number()))) {
                 refuse(id);
                 return;
             }
@@ -300,7 +300,7 @@ final class AttachmentSender {
                     if (opened != null) {
                         opened.read(Shape.offset(job.number()), next.frame, next.chunk.from());
                     } else {
-                        Objects.requireNonNull(landing).read(job.number(), next.frame);
+                        Objects.requireNonNull(download).read(job.number(), next.frame);
                     }
                     read.add(next);
                 }
@@ -313,9 +313,9 @@ final class AttachmentSender {
         AttachmentId id = job.id();
         Served from = served(id);
         Content content = from.content();
-        Landing landing = from.landing();
-        Shape shape = content != null ? new Shape(content.length()) : landing != null ? landing.shape : null;
-        boolean isPart = content == null && landing != null && landing.leaves.isComplete();
+        PartialDownload download = from.download();
+        Shape shape = content != null ? new Shape(content.length()) : download != null ? download.shape : null;
+        boolean isPart = content == null && download != null && download.leaves.isComplete();
         if (shape == null || job.number() >= shape.pages() || (content == null && !isPart)) {
             refuse(id);
             return;
@@ -325,10 +325,10 @@ final class AttachmentSender {
         Runnable reading = () -> {
             TreeHash hash = new TreeHash();
             if (found[0] == null) {
-                found[0] = isPart && landing != null ? landing.leaves.nodes(hash) : inventory.workOutNodes(id, shape);
+                found[0] = isPart && download != null ? download.leaves.nodes(hash) : inventory.workOutNodes(id, shape);
             }
-            found[1] = isPart && landing != null
-                    ? landing.leaves.page(job.number())
+            found[1] = isPart && download != null
+                    ? download.leaves.page(job.number())
                     : inventory.table.leaves(id, job.number());
             found[2] = hash.path(found[0], job.number());
         };

@@ -32,7 +32,7 @@ final class Fetch {
     private final Map<FetchListener, Long> lengthByListener = new LinkedHashMap<>();
     private final Sources sources;
     private final Verification verification;
-    private @Nullable Landing landing;
+    private @Nullable PartialDownload download;
     private boolean opens;
     private boolean saves;
     private boolean ended;
@@ -66,7 +66,7 @@ final class Fetch {
     // ---- who wants it
 
     void add(FetchListener listener, long length) {
-        Landing open = landing;
+        PartialDownload open = download;
         if (open != null && contradicts(length, open.shape.length())) {
             listener.failed(wrongLength(id, length, open.shape.length()));
             return;
@@ -107,8 +107,8 @@ final class Fetch {
     }
 
     @Nullable
-    Landing landing() {
-        return landing;
+    PartialDownload download() {
+        return download;
     }
 
     // ---- sources
@@ -137,7 +137,7 @@ final class Fetch {
 
     /** The first true HAVE says what the content is. */
     private void open(BlobMessage.Have have) {
-        if (landing != null || opens) {
+        if (download != null || opens) {
             return;
         }
         for (FetchListener listener : List.copyOf(lengthByListener.keySet())) {
@@ -148,12 +148,12 @@ final class Fetch {
             }
         }
         opens = true;
-        Landing[] opened = new Landing[1];
+        PartialDownload[] opened = new PartialDownload[1];
         all.inventory
                 .env
                 .offload()
                 .run(
-                        () -> opened[0] = Landing.open(
+                        () -> opened[0] = PartialDownload.open(
                                 all.inventory.table, all.inventory.blobs(), id, have.length(), have.root()),
                         failure -> {
                             opens = false;
@@ -167,8 +167,8 @@ final class Fetch {
                         });
     }
 
-    private void begin(Landing opened) {
-        landing = opened;
+    private void begin(PartialDownload opened) {
+        download = opened;
         sources.resume(opened.present);
         savedBytes = opened.bytesPresent();
         savedMs = all.now();
@@ -201,7 +201,7 @@ final class Fetch {
 
     /** Asks one source for one more thing, while it has room; whether something was asked. */
     boolean assignOne() {
-        Landing open = landing;
+        PartialDownload open = download;
         return open != null
                 && !ended
                 && !open.isComplete()
@@ -211,7 +211,7 @@ final class Fetch {
     // ---- answers
 
     void on(AttachmentPeer peer, BlobMessage.Hashes message) {
-        Landing open = landing;
+        PartialDownload open = download;
         Source source = sources.of(peer);
         if (open == null || source == null || source.askedPage != message.page() || ended) {
             return;
@@ -236,7 +236,7 @@ final class Fetch {
     }
 
     void on(AttachmentPeer peer, BlobMessage.Data data) {
-        Landing open = landing;
+        PartialDownload open = download;
         Source source = sources.of(peer);
         Source.Pieces pieces = source == null ? null : source.asked.get(data.chunk());
         if (open == null || source == null || pieces == null || ended) {
@@ -251,7 +251,7 @@ final class Fetch {
         }
     }
 
-    private void check(Source source, Landing open, BlobMessage.Data whole) {
+    private void check(Source source, PartialDownload open, BlobMessage.Data whole) {
         int chunk = whole.chunk();
         if (open.present.get(chunk)) {
             all.released(1);
@@ -263,7 +263,7 @@ final class Fetch {
     }
 
     /** A chunk was looked at, and is in its place if it is the right one. */
-    void verified(Landing open, Source source, int chunk, boolean isRight) {
+    void verified(PartialDownload open, Source source, int chunk, boolean isRight) {
         if (isRight) {
             source.arrived(all.now());
             arrived(open, chunk);
@@ -276,7 +276,7 @@ final class Fetch {
         }
     }
 
-    private void arrived(Landing open, int chunk) {
+    private void arrived(PartialDownload open, int chunk) {
         open.arrived(chunk);
         sources.took(chunk);
         progress();
@@ -295,7 +295,7 @@ final class Fetch {
     }
 
     private void progress() {
-        Landing open = landing;
+        PartialDownload open = download;
         if (open != null) {
             List.copyOf(lengthByListener.keySet())
                     .forEach(listener -> listener.progress(open.bytesPresent(), open.shape.length()));
@@ -306,7 +306,7 @@ final class Fetch {
 
     void tick() {
         sources.restStalled();
-        if (landing != null && ChannelThreshold.ATTACHMENT_CHECKPOINT_MS.isReachedBy(all.now() - savedMs)) {
+        if (download != null && ChannelThreshold.ATTACHMENT_CHECKPOINT_MS.isReachedBy(all.now() - savedMs)) {
             checkpoint();
         }
         boolean isReferenced = all.inventory.isReferenced(id);
@@ -320,7 +320,7 @@ final class Fetch {
 
     /** Writes down what is here, so that nothing of it is fetched twice. */
     private void checkpoint() {
-        Landing open = landing;
+        PartialDownload open = download;
         if (open == null || saves || ended || open.bytesPresent() <= savedBytes) {
             return;
         }
@@ -353,7 +353,7 @@ final class Fetch {
     // ---- the end
 
     private void complete() {
-        Landing open = landing;
+        PartialDownload open = download;
         if (open == null || saves || !open.leaves.isComplete()) {
             return; // comes back when what is in flight is done
         }
@@ -387,12 +387,12 @@ final class Fetch {
 
     void closeIfIdle() {
         if (verification.isIdle() && !saves && !completes) {
-            close(landing);
-            landing = null;
+            close(download);
+            download = null;
         }
     }
 
-    private void close(@Nullable Landing open) {
+    private void close(@Nullable PartialDownload open) {
         if (open != null) {
             all.inventory.env.offload().run(open::close, failure -> {
                 if (failure != null) {

@@ -220,20 +220,20 @@ final class Fetches {
     }
 
     @Nullable
-    Landing landing(AttachmentId id) {
+    PartialDownload download(AttachmentId id) {
         Fetch fetch = byId.get(id);
-        return fetch == null ? null : fetch.landing();
+        return fetch == null ? null : fetch.download();
     }
 
     /** What of a content in flight can be had here; null while no source is known. */
     BlobMessage.@Nullable Have have(AttachmentId id) {
-        Landing landing = landing(id);
-        if (landing == null) {
+        PartialDownload download = download(id);
+        if (download == null) {
             return null;
         }
         List<BlobMessage.Range> ranges =
-                landing.leaves.isComplete() ? AttachmentSender.ranges(landing.present) : List.of();
-        return new BlobMessage.Have(id, landing.shape.length(), landing.root(), ranges);
+                download.leaves.isComplete() ? AttachmentSender.ranges(download.present) : List.of();
+        return new BlobMessage.Have(id, download.shape.length(), download.root(), ranges);
     }
 
     // ---- responses
@@ -362,13 +362,13 @@ final class Fetches {
     }
 
     /** All chunks are here. */
-    void completed(Fetch fetch, Landing landing) {
-        inventory.env.offload().run(landing::finish, failure -> {
+    void completed(Fetch fetch, PartialDownload download) {
+        inventory.env.offload().run(download::finish, failure -> {
             if (failure != null) {
                 fail(fetch, failure);
                 return;
             }
-            handover.store(fetch.id, landing.whole(), fetch.isOnServer, decided -> {
+            handover.store(fetch.id, download.whole(), fetch.isOnServer, decided -> {
                 if (decided instanceof Decided.Failed(Throwable cause)) {
                     fail(fetch, cause);
                     return;

@@ -60,7 +60,7 @@ final class Sharing {
 
     // ---- serving
 
-    /** A content that no document here refers to is denied to all: otherwise what was deleted would go on spreading. */
+    /** A content that no document here refers to is denied to all: otherwise what was deleted would continue spreading. */
     Verdict judge(ChannelLink link, AttachmentId id, @Nullable DocumentKey named) {
         if (fetches.handover.incoming.forwardedTo(link, id) != null) {
             return Verdict.ALLOWED;
@@ -192,7 +192,7 @@ final class Sharing {
             }
         }
         Content content = fetches.inventory.content(id);
-        Landing part = fetches.landing(id);
+        PartialDownload part = fetches.download(id);
         if (content != null) {
             peer.send(new BlobMessage.Vouch(id, document, content.length(), content.root()));
         } else if (part != null) {

@@ -136,7 +136,7 @@ final class Sources {
      *
      * @param isAwaited whether an application waits for the content, which then never queues behind other fetches
      */
-    boolean assignOne(Landing open, boolean isAwaited) {
+    boolean assignOne(PartialDownload open, boolean isAwaited) {
         for (Source source : byPeer.values()) {
             boolean hasRoom = source.peer.requests.hasRoom() || (isAwaited && source.isIdle());
             if (hasRoom && source.offersAnything() && (askPage(open, source) || askChunks(open, source))) {
@@ -146,7 +146,7 @@ final class Sources {
         return false;
     }
 
-    private boolean askPage(Landing open, Source source) {
+    private boolean askPage(PartialDownload open, Source source) {
         if (source.askedPage >= 0 || open.leaves.isComplete() || all.isFull()) {
             return false;
         }
@@ -178,7 +178,7 @@ final class Sources {
         return byPeer.values().stream().anyMatch(source -> source.askedPage == page);
     }
 
-    private boolean askChunks(Landing open, Source source) {
+    private boolean askChunks(PartialDownload open, Source source) {
         int room = source.room();
         int first = room == 0 || all.isFull() ? -1 : next(open, source);
         if (first < 0) {
@@ -204,7 +204,7 @@ final class Sources {
         return true;
     }
 
-    private boolean isFree(Landing open, Source source, int chunk) {
+    private boolean isFree(PartialDownload open, Source source, int chunk) {
         return chunk < open.shape.chunks()
                 && !taken.get(chunk)
                 && source.offers(chunk)
@@ -212,7 +212,7 @@ final class Sources {
     }
 
     /** The first chunk that nobody was asked for; when all are, one that a slower source has been asked for longest. */
-    private int next(Landing open, Source source) {
+    private int next(PartialDownload open, Source source) {
         int chunks = open.shape.chunks();
         for (int chunk = taken.nextClearBit(0); chunk < chunks; chunk = taken.nextClearBit(chunk + 1)) {
             if (source.offers(chunk) && open.leaves.has(Shape.page(chunk))) {
@@ -222,7 +222,7 @@ final class Sources {
         return taken.cardinality() == chunks && source.isIdle() ? stolen(open, source) : -1;
     }
 
-    private int stolen(Landing open, Source thief) {
+    private int stolen(PartialDownload open, Source thief) {
         int oldest = -1;
         long askedMs = Long.MAX_VALUE;
         for (Source source : byPeer.values()) {

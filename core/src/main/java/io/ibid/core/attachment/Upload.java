@@ -70,7 +70,7 @@ public final class Upload implements AutoCloseable {
         return Shape.CHUNK_BYTES - (int) (length % Shape.CHUNK_BYTES);
     }
 
-    /** What is in memory does not suffice: a small content may go on there, a large one becomes a file. */
+    /** What is in memory does not suffice: a small content may continue there, a large one becomes a file. */
     private void grow() {
         if (pending.length < BlobTable.CONTENT_BYTES_MAX) {
             pending = Arrays.copyOf(pending, pending.length * 2);

@@ -25,15 +25,15 @@ final class Verification {
         this.fetch = fetch;
     }
 
-    void add(Landing landing, Source source, BlobMessage.Data chunk) {
+    void add(PartialDownload download, Source source, BlobMessage.Data chunk) {
         source.checking++;
         waiting.add(new Waiting(source, chunk));
         if (!ChannelThreshold.ATTACHMENT_HASHING_WORKERS.isReachedBy(workers)) {
-            work(landing);
+            work(download);
         }
     }
 
-    private void work(Landing landing) {
+    private void work(PartialDownload download) {
         List<Waiting> some = new ArrayList<>();
         while (!waiting.isEmpty() && !ChannelThreshold.ATTACHMENT_HASHING_BATCH_CHUNKS.isReachedBy(some.size())) {
             some.add(waiting.remove());
@@ -42,7 +42,7 @@ final class Verification {
         Runnable hashing = () -> {
             TreeHash hash = new TreeHash();
             for (int i = 0; i < some.size(); i++) {
-                right.set(i, landing.put(hash, some.get(i).chunk()));
+                right.set(i, download.put(hash, some.get(i).chunk()));
             }
         };
         workers++;
@@ -56,10 +56,10 @@ final class Verification {
             } else {
                 for (int i = 0; i < some.size() && !fetch.hasEnded(); i++) {
                     Waiting done = some.get(i);
-                    fetch.verified(landing, done.source(), done.chunk().chunk(), right.get(i));
+                    fetch.verified(download, done.source(), done.chunk().chunk(), right.get(i));
                 }
                 if (!waiting.isEmpty()) {
-                    work(landing);
+                    work(download);
                 }
             }
         });

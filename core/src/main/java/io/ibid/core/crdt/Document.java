@@ -184,7 +184,7 @@ public final class Document {
         return edit(dot, vv, ablation);
     }
 
-    /** Goes on with an event on a copy that was edited before under the same dot; {@code before} is the vector when it began. */
+    /** Continues with an event on a copy that was edited before under the same dot; {@code before} is the vector when it began. */
     public Edit edit(Dot dot, VersionVector before, Ablation ablation) {
         return new Edit(this, dot, before, ablation);
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The slots of a document or a delta, sorted by key: two parallel arrays, because most documents have a few dozen of them, are
- * built in order and walked as a whole. Mutable while being built; what a {@link Delta} holds is never changed again.
+ * built in order and scanned as a whole. Mutable while being built; what a {@link Delta} holds is never changed again.
  */
 public final class Slots {
 
@@ -113,7 +113,7 @@ public final class Slots {
         appendTrusted(key, slot);
     }
 
-    /** As {@link #append}, for callers that walk sorted slots themselves. */
+    /** As {@link #append}, for callers that scan sorted slots themselves. */
     void appendTrusted(SlotKey key, Slot slot) {
         if (size == keys.length) {
             keys = Arrays.copyOf(keys, size * 2);

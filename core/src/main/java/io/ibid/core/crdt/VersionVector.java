@@ -82,7 +82,7 @@ public final class VersionVector {
     }
 
     /** Whether the other vector includes every event of this one. */
-    @SuppressWarnings("ReferenceEquality") // saves the walk when a vector is compared with itself
+    @SuppressWarnings("ReferenceEquality") // saves the scan when a vector is compared with itself
     public boolean isAtMost(VersionVector other) {
         if (this == other) {
             return true;

@@ -111,7 +111,7 @@ public final class Database {
                 new ContentDestinations(
                         config.sync().isServer(), sync, () -> presence().graph()));
         publisher.listen(attachments::onCommit);
-        publisher.listen(commit -> ForbiddenRemains.eraseAfter(
+        publisher.listen(commit -> ForbiddenDataErasure.eraseAfter(
                 commit, sync.access().login().grant().permissions(), env.durable(), attachments));
         sync.status().undelivered().add(new ContentWork(sync, attachments, contents));
         store.register(attachments.missing());

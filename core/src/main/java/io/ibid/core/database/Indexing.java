@@ -141,7 +141,7 @@ public final class Indexing {
         });
     }
 
-    /** {@code cluster/unavailable} promises that a write had no effect, but the next leader goes on with the build. */
+    /** {@code cluster/unavailable} promises that a write had no effect, but the next leader continues with the build. */
     private static Throwable afterDefinition(Throwable failure) {
         return failure instanceof IbidException e && e.code() == ErrorCode.CLUSTER_UNAVAILABLE
                 ? new IbidException(

@@ -146,7 +146,7 @@ public final class SmallPeerInfo {
         log.warn("Cannot write this device's small peer info for servers: {}", cause.getMessage());
     }
 
-    /** Any thread. Walks over the files of the database. */
+    /** Any thread. Scans the files of the database. */
     private Value.Struct document(Told now, List<Connection> connections, Grant grant) {
         try (Published snapshot = database.published()) {
             return document(snapshot.source(database.settings().reading()), now, connections, grant);

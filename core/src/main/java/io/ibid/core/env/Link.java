@@ -1,7 +1,7 @@
 package io.ibid.core.env;
 
 /**
- * One established, ordered, reliable stream of frames to one partner. A frame is what the transport length-prefixes: channel byte,
+ * One established, ordered, reliable stream of frames to one remote peer. A frame is what the transport length-prefixes: channel byte,
  * version and flags, messages. Loop only.
  */
 public interface Link {
@@ -23,7 +23,7 @@ public interface Link {
 
     default void resumeReading() {}
 
-    /** The partner's address, for messages. */
+    /** The remote peer's address, for messages. */
     String remoteAddress();
 
     /** True when this side dialled. */
@@ -36,12 +36,12 @@ public interface Link {
         return LinkProfile.LAN;
     }
 
-    /** What the greeting on this link shows the partner to prove who we are; empty: nothing. */
+    /** What the greeting on this link shows the remote peer to prove who we are; empty: nothing. */
     default byte[] credential() {
         return new byte[0];
     }
 
-    /** The partner does not accept what {@link #credential} shows. */
+    /** The remote peer does not accept what {@link #credential} shows. */
     default void credentialRefused() {}
 
     /**

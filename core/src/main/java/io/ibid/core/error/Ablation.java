@@ -53,13 +53,13 @@ public record Ablation(Set<Switch> switches) {
         SPLITBACKFILL,
         /** What a backfill has brought becomes visible before what the live lane brings with it. */
         SPLITLANE,
-        /** A download that broke off goes on whatever the supplier's filter was meanwhile. */
+        /** A download that was interrupted continues whatever the sender's filter was meanwhile. */
         TAGCUT,
-        /** A download that goes on forgets what had to come again. */
+        /** A download that continues forgets what had to come again. */
         NEEDLOST,
         /** Documents of a download are shown before what the live lane has to bring. */
         PROGLANE,
-        /** Any download shows documents early, whatever other suppliers have completed. */
+        /** Any download shows documents early, whatever other senders have completed. */
         PROGMULTI,
         /** Who shows documents of a download early sends units to others all the same. */
         DIRTYCUT,
@@ -71,15 +71,15 @@ public record Ablation(Set<Switch> switches) {
         EARLYACK,
         /** The resume token is written before its data. */
         TOKENAHEAD,
-        /** Evicted documents are not told to suppliers. */
+        /** Evicted documents are not told to senders. */
         NOFORGET,
         /** Documents that stop matching are not sent. */
         NODEPART,
         /** After an absence nobody is asked what he holds. */
         NOHELD,
-        /** Nothing is sent to a partner for being behind, unless it subscribes to it. */
+        /** Nothing is sent to a remote peer for being behind, unless it subscribes to it. */
         NOECHO,
-        /** What a partner is behind on is forgotten with the link. */
+        /** What a remote peer is behind on is forgotten with the link. */
         ECHOMEM,
         /** Tokens older than a forgotten tombstone stay valid. */
         OLDTOKEN,
@@ -87,17 +87,17 @@ public record Ablation(Set<Switch> switches) {
         NOANCHOR,
         /** The server counts as having a tombstone that was withheld from it. */
         ANCHORACK,
-        /** A supplier's filter that opens does not bring back what it kept away. */
+        /** A sender's filter that opens does not bring back what it kept away. */
         NOTAG,
         /** Scopes are ignored. */
         NOSCOPE,
-        /** Partners are sent what they may not read. */
+        /** Remote peers are sent what they may not read. */
         NOPERM,
-        /** Partners may change what they may not write. */
+        /** Remote peers may change what they may not write. */
         NOWRITE,
         /** A device keeps what it may not have any more. */
         NOREVOKE,
-        /** What a partner is behind on is sent to it whatever the scope says. */
+        /** What a remote peer is behind on is sent to it whatever the scope says. */
         ECHOLEAK,
         /** The stored lease of the clock is ignored at start. */
         NOLEASE,
@@ -107,7 +107,7 @@ public record Ablation(Set<Switch> switches) {
         OBSEARLY,
         /** Word of a change counts as the change. */
         LAZYLOST,
-        /** Suppliers send without regard to credit. */
+        /** Senders send without regard to credit. */
         NOCREDIT,
         /** The size of a document is looked at when all of it has come. */
         NOLIMIT,
@@ -119,7 +119,7 @@ public record Ablation(Set<Switch> switches) {
         RECONCOUNT,
         /** A restored or copied folder keeps its store id. */
         NOCOPY,
-        /** The commit chain is not compared when a partner resumes. */
+        /** The commit chain is not compared when a remote peer resumes. */
         NOCHAIN,
         /** A leader ignores the CLAIM that deposes it. */
         NOFENCE

@@ -3,7 +3,7 @@
  * and a span of entries look as keys.
  *
  * <p>An index has one entry per visible document: the values of its keys, in their order, and behind them the id. So an equality is a
- * prefix, a range is a range of bytes, and walking the entries gives the documents sorted. A document of which a field has variants of
+ * prefix, a range is a range of bytes, and scanning the entries gives the documents sorted. A document of which a field has variants of
  * several types has an entry for each of them, because strict and declaring statements see others than the one that is shown; its
  * entries are marked, and who reads them looks at the document again.
  *

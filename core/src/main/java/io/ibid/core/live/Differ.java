@@ -14,7 +14,7 @@ import java.util.Map;
  *
  * <p>Rows are told apart by their {@code _id}. A row without one, as a projection or an aggregate may have it, is its whole content: it
  * is inserted and deleted, but never updated. Rows that two results share as objects are not looked into, so that a change of one row in
- * a large result costs little more than walking over it.
+ * a large result costs little more than scanning over it.
  */
 public final class Differ {
     private List<ResultRow> previous = List.of();

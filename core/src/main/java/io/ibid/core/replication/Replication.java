@@ -250,7 +250,7 @@ public final class Replication {
         isCandidate = true;
     }
 
-    /** Stops claiming. A term goes on until {@link #stepDown}, so that running statements can finish. */
+    /** Stops claiming. A term continues until {@link #stepDown}, so that running statements can finish. */
     public void resign() {
         isCandidate = false;
         lastLed = 0;

@@ -6,6 +6,6 @@ public enum Effect {
     AT_ONCE,
     /** At the next start, so only the environment or the configuration can set it; ALTER SYSTEM leaves what is in force and warns. */
     AT_START,
-    /** Never: known so that programs written for others go on, kept and shown; setting it warns. */
+    /** Never: known so that programs written for others continue, kept and shown; setting it warns. */
     NONE
 }

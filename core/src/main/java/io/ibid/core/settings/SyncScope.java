@@ -24,7 +24,7 @@ public enum SyncScope {
         return text;
     }
 
-    /** Whether a collection of this scope is sent to a partner of that role. */
+    /** Whether a collection of this scope is sent to a remote peer of that role. */
     public boolean admits(boolean isServer) {
         return switch (this) {
             case ALL_PEERS -> true;

@@ -2,7 +2,7 @@ package io.ibid.core.storage;
 
 import org.jspecify.annotations.Nullable;
 
-/** Walks a key range. {@link #next} first, then {@link #key} and {@link #value}. One thread. Must be closed before its snapshot. */
+/** Scans a key range. {@link #next} first, then {@link #key} and {@link #value}. One thread. Must be closed before its snapshot. */
 public interface Cursor extends AutoCloseable {
 
     /** Moves to the next entry; false at the end. */

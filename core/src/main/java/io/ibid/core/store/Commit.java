@@ -35,7 +35,7 @@ public final class Commit implements AutoCloseable {
     private final SortedSet<String> collections;
     private final boolean evicts;
     private final List<DocumentKey> behindReleasedCopy;
-    private final List<DocumentKey> echoes;
+    private final List<DocumentKey> repairs;
     private final List<AttachmentId> newReferences;
     private final List<Reference> givenUpContents;
 
@@ -49,7 +49,7 @@ public final class Commit implements AutoCloseable {
             SortedSet<String> collections,
             boolean evicts,
             List<DocumentKey> behindReleasedCopy,
-            List<DocumentKey> echoes,
+            List<DocumentKey> repairs,
             List<AttachmentId> newReferences,
             List<Reference> givenUpContents) {
         this.id = id;
@@ -61,7 +61,7 @@ public final class Commit implements AutoCloseable {
         this.collections = Collections.unmodifiableSortedSet(collections);
         this.evicts = evicts;
         this.behindReleasedCopy = behindReleasedCopy;
-        this.echoes = echoes;
+        this.repairs = repairs;
         this.newReferences = newReferences;
         this.givenUpContents = givenUpContents;
     }
@@ -108,12 +108,12 @@ public final class Commit implements AutoCloseable {
         return behindReleasedCopy;
     }
 
-    /** The documents that changed, each once. May be walked several times while the commit is open; a walk that stops early costs nothing. */
+    /** The documents that changed, each once. May be scanned several times while the commit is open; a scan that stops early costs nothing. */
     public Iterable<Touch> touched() {
         return touched != null ? touched : this::readBack;
     }
 
-    /** Whether there are so many of them that a walk reads the change index. */
+    /** Whether there are so many of them that a scan reads the change index. */
     public boolean isLarge() {
         return touched == null;
     }
@@ -159,9 +159,9 @@ public final class Commit implements AutoCloseable {
         };
     }
 
-    /** Of a unit: the documents of which this store knew more than the supplier, at most {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}. */
-    public List<DocumentKey> echoes() {
-        return echoes;
+    /** Of a unit: the documents of which this store knew more than the sender, at most {@link StoreThreshold#QUEUED_REPAIR_DOCUMENTS}. */
+    public List<DocumentKey> repairs() {
+        return repairs;
     }
 
     /** The attachments that documents have begun to refer to. A list that reaches {@link ChannelThreshold#AUTO_FETCH_QUEUED_IDS} may be incomplete. */

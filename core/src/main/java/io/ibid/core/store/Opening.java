@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 /**
  * What opening a storage has found or made.
  *
- * <p>A store that is a copy of another, or an old state of itself, goes on under a new store id and so under a new actor: what it writes
- * under the old one would be taken for what others have seen of it already. Its partners offer it everything anew.
+ * <p>A store that is a copy of another, or an old state of itself, continues under a new store id and so under a new actor: what it writes
+ * under the old one would be taken for what others have seen of it already. Its remote peers offer it everything anew.
  *
  * @param isSettled whether the store has a new mark of its place; else it needs one before it is written
  */

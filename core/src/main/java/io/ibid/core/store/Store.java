@@ -269,7 +269,7 @@ public final class Store implements AutoCloseable {
     }
 
     private Commit commit(Change change, long commitId, Applied applied, Published previous) {
-        StoreId origin = change instanceof Change.Unit unit ? unit.unit().supplier() : null;
+        StoreId origin = change instanceof Change.Unit unit ? unit.unit().sender() : null;
         return new Commit(
                 commitId,
                 change.hlc(),
@@ -280,7 +280,7 @@ public final class Store implements AutoCloseable {
                 applied.collections(),
                 applied.evicts(),
                 applied.behindReleasedCopy(),
-                applied.echoes(),
+                applied.repairs(),
                 applied.newReferences(),
                 UndeliveredContents.removedBy(change.sidePuts()));
     }

@@ -2,7 +2,7 @@
  * Documents at rest, and the one way to change them.
  *
  * <p>Every change of state is first decided and then applied. {@link io.ibid.core.store.decision.Decision} reads the head, the clock and
- * the statement or the partner's unit and gives a {@link io.ibid.core.store.change.Change}; applying is a pure function of the change, the
+ * the statement or the remote peer's unit and gives a {@link io.ibid.core.store.change.Change}; applying is a pure function of the change, the
  * commit id and the state before, and gives one batch. {@link io.ibid.core.store.Store#write} does the second half and hands out a {@link
  * io.ibid.core.store.Commit} with the snapshots before and after; nobody but the holder of the write lock sees it until {@link
  * io.ibid.core.store.Store#publish} is called, once it is durable.

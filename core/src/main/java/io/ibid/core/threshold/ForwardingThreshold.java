@@ -6,7 +6,7 @@ public enum ForwardingThreshold implements Threshold {
     LEADER_WAIT_MS(Range.limit(8_000)),
     /** Time for which a server that gives up a database lets its running requests finish. */
     LEADER_RELEASE_MS(Range.limit(2_000)),
-    /** Time for which a forwarder goes on waiting for a silent server that no longer leads the database. */
+    /** Time for which a forwarder continues waiting for a silent server that no longer leads the database. */
     FORMER_LEADER_SILENCE_MS(Range.limit(500)),
     /** Time for a connection to another server with its TLS handshake, and for the reply to a server's own request. */
     MEMBER_TIMEOUT_MS(Range.limit(5_000)),

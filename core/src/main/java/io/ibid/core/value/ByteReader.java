@@ -148,7 +148,7 @@ public final class ByteReader {
         return position;
     }
 
-    /** Refuses input that goes on. */
+    /** Refuses input that continues. */
     public void expectEnd() {
         if (position != end) {
             throw new MalformedException(remaining() + " unexpected bytes at the end");

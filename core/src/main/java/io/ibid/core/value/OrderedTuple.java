@@ -15,7 +15,7 @@ public final class OrderedTuple {
      */
     public static int end(byte[] key, int at, boolean descending) {
         int limit = Math.min(key.length, at + OrderedTupleWriter.BODY_BYTES_MAX);
-        int end = new BodyWalk(key, limit, descending ? 0xff : 0).end(at, 0);
+        int end = new BodyScan(key, limit, descending ? 0xff : 0).end(at, 0);
         if (end >= 0) {
             return end;
         }
@@ -60,7 +60,7 @@ public final class OrderedTuple {
     }
 
     /** Finds ends without decoding; a negative end says that the limit came first. */
-    private record BodyWalk(byte[] bytes, int limit, int mask) {
+    private record BodyScan(byte[] bytes, int limit, int mask) {
 
         private static final int CUT = -1;
 

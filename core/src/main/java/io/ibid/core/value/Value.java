@@ -210,7 +210,7 @@ public sealed interface Value {
                 return this;
             }
 
-            /** The struct of the fields so far. The builder can go on. */
+            /** The struct of the fields so far. The builder can continue. */
             public Struct build() {
                 if (!sorted) {
                     sort();

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 class CommitPipelineTest {
-    /** Syncs under way: each is ended by the test. */
+    /** Syncs in flight: each is ended by the test. */
     private final List<Consumer<Throwable>> syncs = new ArrayList<>();
 
     private final List<Throwable> broken = new ArrayList<>();

@@ -47,7 +47,7 @@ class CheckTest {
     private static final int EXIST = 4;
 
     private static final long HOUR_MS = 3_600_000;
-    private static final StoreId SUPPLIER = new StoreId(7, 7);
+    private static final StoreId SENDER = new StoreId(7, 7);
 
     /** A store with something in every table. */
     private static final MemoryStorage SOUND = new MemoryStorage();
@@ -83,8 +83,8 @@ class CheckTest {
         store.write(store.store
                 .head()
                 .beside(List.of(
-                        SidePut.token(SUPPLIER, new byte[] {1}),
-                        new Acknowledgement(new byte[33], SUPPLIER, true, 5, 6, 7, new byte[0]).put())));
+                        SidePut.token(SENDER, new byte[] {1}),
+                        new Acknowledgement(new byte[33], SENDER, true, 5, 6, 7, new byte[0]).put())));
         store.createIndex("by_a", true, "a");
         store.work(5, 100);
         head = store.store.head().commitId();
@@ -303,11 +303,11 @@ class CheckTest {
         expectPut("chain", Keys.chainBlock(9), get(block), "the block before it is missing");
     }
 
-    // ---- partners
+    // ---- remote peers
 
     @Test
     void a_token_ahead_of_its_data_is_named() {
-        byte[] key = Keys.token(SUPPLIER);
+        byte[] key = Keys.token(SENDER);
         expectPut("tokens", key, Metadata.number(head + 1), "was written at commit " + (head + 1));
         expectPut("tokens", key, new byte[0], "");
         expectPut("tokens", new byte[] {Keys.TOKENS, 1}, new byte[] {1}, "not a store id");
@@ -319,7 +319,7 @@ class CheckTest {
         expectPut("acknowledgements", key, new byte[] {1, 2}, "");
         byte[] ahead = new ByteWriter()
                 .varint(1)
-                .bytes(SUPPLIER.bytes())
+                .bytes(SENDER.bytes())
                 .u8(0)
                 .varint(head + 1)
                 .varint(0)

@@ -23,7 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A store that does not lie where it lay before goes on as another one. */
+/** A store that does not lie where it lay before continues as another one. */
 class OpeningTest {
 
     /** A place of which the test says what marks it knows. */

@@ -221,7 +221,7 @@ class PartsTest {
         assertThat(check(storage)).isEmpty();
     }
 
-    /** With the change under way, some parts written, some not. */
+    /** With the change in flight, some parts written, some not. */
     private static MemoryStorage halfWritten() {
         for (int stopBefore = 1; ; stopBefore++) {
             MemoryStorage storage = filled();
@@ -289,13 +289,13 @@ class PartsTest {
 
     @Test
     void a_unit_in_parts_leaves_the_same_bytes_too() {
-        try (TestStore supplier = new TestStore(2);
+        try (TestStore sender = new TestStore(2);
                 TestStore whole = new TestStore(3);
                 TestStore inParts = new TestStore(3)) {
-            supplier.transact(PartsTest::fill);
-            TestUnit.pull(whole, supplier);
+            sender.transact(PartsTest::fill);
+            TestUnit.pull(whole, sender);
             inParts.store.limitBatches(SMALL);
-            TestUnit.pull(inParts, supplier);
+            TestUnit.pull(inParts, sender);
             assertThat(content(inParts.storage)).isEqualTo(content(whole.storage));
             assertThat(inParts.storage.syncs()).isGreaterThan(whole.storage.syncs());
         }
@@ -303,12 +303,12 @@ class PartsTest {
 
     @Test
     void a_unit_that_breaks_half_way_leaves_no_parts() {
-        try (TestStore supplier = new TestStore(2);
+        try (TestStore sender = new TestStore(2);
                 TestStore store = new TestStore(3)) {
-            supplier.transact(PartsTest::fill);
+            sender.transact(PartsTest::fill);
             List<String> before = content(store.storage);
             store.store.limitBatches(SMALL);
-            TestUnit unit = TestUnit.since(supplier, 0);
+            TestUnit unit = TestUnit.since(sender, 0);
             Proposal proposal = store.store.head().unit(unit);
             unit.breakAfter = DOCUMENTS - 10;
             assertThatThrownBy(() -> store.write((Change) proposal)).isInstanceOf(IllegalStateException.class);

@@ -133,7 +133,7 @@ class ReaperTest {
     }
 
     @Test
-    void a_partner_that_keeps_the_document_meets_a_newer_insert_without_losing_it() {
+    void a_remote_peer_that_keeps_the_document_meets_a_newer_insert_without_losing_it() {
         try (TestStore store = new TestStore(1);
                 TestStore away = new TestStore(2)) {
             store.upsert("{\"_id\":\"x\",\"a\":1}");
@@ -151,7 +151,7 @@ class ReaperTest {
     }
 
     @Test
-    void an_eviction_is_forgotten_once_every_partner_was_told() {
+    void an_eviction_is_forgotten_once_every_remote_peer_was_told() {
         try (TestStore author = new TestStore(1);
                 TestStore store = new TestStore(2)) {
             author.upsert("{\"_id\":\"x\"}");

@@ -143,16 +143,16 @@ class StoreModelTest {
     }
 
     private static void exchange(List<TestStore> stores, long[][] tokens, int from, int to) {
-        TestStore supplier = stores.get(from);
+        TestStore sender = stores.get(from);
         TestStore receiver = stores.get(to);
-        long head = supplier.store.head().commitId();
-        TestUnit unit = TestUnit.since(supplier, tokens[from][to]);
+        long head = sender.store.head().commitId();
+        TestUnit unit = TestUnit.since(sender, tokens[from][to]);
         Proposal proposal = receiver.store.head().unit(unit);
         if (proposal instanceof Need need) {
-            // Evictions make floors fail; the supplier sends these whole.
-            TestUnit again = TestUnit.since(supplier, tokens[from][to]);
+            // Evictions make floors fail; the sender sends these whole.
+            TestUnit again = TestUnit.since(sender, tokens[from][to]);
             for (Need.Document document : need.documents()) {
-                Document whole = supplier.store.head().record(document.key()).document();
+                Document whole = sender.store.head().record(document.key()).document();
                 again.replace(document.key(), whole.extract(new Known.ByVector(document.vector())));
             }
             proposal = receiver.store.head().unit(again);

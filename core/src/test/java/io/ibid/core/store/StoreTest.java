@@ -260,14 +260,14 @@ class StoreTest {
     void side_puts_alone_make_no_commit() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\"}");
-            StoreId supplier = new StoreId(4, 5);
-            Change change = store.store.head().beside(List.of(SidePut.token(supplier, new byte[] {1, 2})));
+            StoreId sender = new StoreId(4, 5);
+            Change change = store.store.head().beside(List.of(SidePut.token(sender, new byte[] {1, 2})));
             assertThat(store.store.write(change)).isNull();
             assertThat(store.store.head().commitId()).isEqualTo(1);
-            assertThat(store.store.head().token(supplier).ownCommit()).isEqualTo(1);
-            assertThat(store.store.head().token(supplier).bytes()).containsExactly(1, 2);
-            store.store.write(store.store.head().beside(List.of(SidePut.token(supplier, null))));
-            assertThat(store.store.head().token(supplier)).isNull();
+            assertThat(store.store.head().token(sender).ownCommit()).isEqualTo(1);
+            assertThat(store.store.head().token(sender).bytes()).containsExactly(1, 2);
+            store.store.write(store.store.head().beside(List.of(SidePut.token(sender, null))));
+            assertThat(store.store.head().token(sender)).isNull();
         }
     }
 

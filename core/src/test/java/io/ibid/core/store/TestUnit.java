@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** A unit in memory, as a session would have staged it. */
 final class TestUnit implements IncomingUnit {
 
-    private final StoreId supplier;
+    private final StoreId sender;
     private final List<Staged> staged = new ArrayList<>();
     private final List<SidePut> sidePuts = new ArrayList<>();
     Reception reception = Reception.ALL;
@@ -30,8 +30,8 @@ final class TestUnit implements IncomingUnit {
 
     int breakAfter = Integer.MAX_VALUE;
 
-    TestUnit(StoreId supplier) {
-        this.supplier = supplier;
+    TestUnit(StoreId sender) {
+        this.sender = sender;
     }
 
     TestUnit add(DocumentKey key, Delta delta) {
@@ -45,11 +45,11 @@ final class TestUnit implements IncomingUnit {
     }
 
     TestUnit token(String text) {
-        sidePuts.add(SidePut.token(supplier, text.getBytes(java.nio.charset.StandardCharsets.UTF_8)));
+        sidePuts.add(SidePut.token(sender, text.getBytes(java.nio.charset.StandardCharsets.UTF_8)));
         return this;
     }
 
-    /** Everything that changed at the supplier since its commit, as deltas for one who had everything then. */
+    /** Everything that changed at the sender since its commit, as deltas for one who had everything then. */
     static TestUnit since(TestStore from, long commit) {
         TestUnit unit = new TestUnit(from.store.storeId());
         try (Published published = from.store.published();
@@ -66,7 +66,7 @@ final class TestUnit implements IncomingUnit {
         return unit;
     }
 
-    /** Gives the receiver all that the supplier has. */
+    /** Gives the receiver all that the sender has. */
     static long pull(TestStore to, TestStore from) {
         return pull(to, since(from, 0));
     }
@@ -76,8 +76,8 @@ final class TestUnit implements IncomingUnit {
     }
 
     @Override
-    public StoreId supplier() {
-        return supplier;
+    public StoreId sender() {
+        return sender;
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.ibid.peer.journal;
 
 import io.ibid.peer.journal.Folder.Sheet;
-import io.ibid.peer.journal.Remains.Run;
+import io.ibid.peer.journal.JournalRecovery.Run;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -77,7 +77,7 @@ public final class Journal implements AutoCloseable {
     private final Folder folder;
     private final Home home;
 
-    /** Held while a sync is under way; taken before the others. */
+    /** Held while a sync is in flight; taken before the others. */
     private final Object syncing = new Object();
 
     /** Held while a file is written; taken before {@code this}, which guards what waits. */
@@ -132,11 +132,11 @@ public final class Journal implements AutoCloseable {
      */
     public boolean recover(Replay replay) throws IOException {
         long settled = home.settled();
-        Remains remains = Remains.read(folder, home.lengths().noted(), settled);
-        remains.requireWhole();
-        remains.replay(replay);
-        restart(Math.max(Block.boundary(settled), remains.behind()));
-        return remains.isEmpty() && next() == settled;
+        JournalRecovery recovery = JournalRecovery.read(folder, home.lengths().noted(), settled);
+        recovery.requireWhole();
+        recovery.replay(replay);
+        restart(Math.max(Block.boundary(settled), recovery.behind()));
+        return recovery.isEmpty() && next() == settled;
     }
 
     /**
@@ -147,12 +147,12 @@ public final class Journal implements AutoCloseable {
      */
     public static List<String> salvage(Path directory, Map<String, Long> lengths, long position, Replay replay)
             throws IOException {
-        Remains remains = Remains.read(new DiskFolder(directory), lengths, position);
-        remains.replay(replay);
-        return remains.losses();
+        JournalRecovery recovery = JournalRecovery.read(new DiskFolder(directory), lengths, position);
+        recovery.replay(replay);
+        return recovery.losses();
     }
 
-    /** The position from which entries go on after {@link #clear}. */
+    /** The position from which entries continue after {@link #clear}. */
     public synchronized long next() {
         return Block.boundary(end);
     }

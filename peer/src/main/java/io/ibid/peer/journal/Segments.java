@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The files of a journal under way, which take turns. For whoever writes. */
+/** The files of a journal in flight, which take turns. For whoever writes. */
 final class Segments {
 
     private final Folder folder;

@@ -19,7 +19,7 @@ final class LogChecksum {
      * Whether one flipped bit, in the bytes or in {@code stored}, explains why the two do not fit. A disk decays like that; an append
      * that a power cut interrupted does not look like that.
      *
-     * <p>CRC is linear: a flipped bit changes the checksum by an amount that depends only on its distance from the end. So one walk
+     * <p>CRC is linear: a flipped bit changes the checksum by an amount that depends only on its distance from the end. So one scan
      * from the last byte to the first tries all bits.
      */
     boolean isOneBitOff(int stored, byte[] bytes, int offset, int length) {

@@ -21,7 +21,7 @@ import org.rocksdb.RocksDBException;
  * A durable storage: one RocksDB with one column family in a directory of its own, and a journal beside it.
  *
  * <p>{@link #write} waits for no disk, {@link #sync} for everything written before it, so that one
- * disk sync can carry many batches. After a failure, each write first checks whether the cause is gone; reads go on. RocksDB itself recovers
+ * disk sync can carry many batches. After a failure, each write first checks whether the cause is gone; reads continue. RocksDB itself recovers
  * from a flush or compaction that found the disk full, but from no other error. Thread-safe.
  */
 public final class RocksStorage implements Storage {
@@ -200,7 +200,7 @@ public final class RocksStorage implements Storage {
     }
 
     /**
-     * Writes everything to table files, so that the next open has nothing to replay, and releases the directory.
+     * Writes everything to SST files, so that the next open has nothing to replay, and releases the directory.
      *
      * @throws IllegalStateException while snapshots are open; the storage then stays open
      * @throws IbidException {@code store/backend} when the last flush failed; the storage is closed all the same, and what was synced is

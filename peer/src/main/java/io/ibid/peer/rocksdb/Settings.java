@@ -20,11 +20,11 @@ final class Settings implements AutoCloseable {
     /** One false positive in a hundred: most looks before an INSERT ask for an id that does not exist. */
     private static final double BLOOM_BITS_PER_KEY = 10;
 
-    /** Of a memory table's bytes, for the same question asked of what is not in a file yet. */
+    /** Of a memtable's bytes, for the same question asked of what is not in a file yet. */
     private static final double MEMORY_BLOOM_SHARE = 0.03;
 
     /**
-     * More than a table file of the small profile, so that each is written at once. Linux then keeps it in pages of 2 MB, and whoever reads
+     * More than a SST file of the small profile, so that each is written at once. Linux then keeps it in pages of 2 MB, and whoever reads
      * the mapped file looks for few of them.
      */
     private static final long FILE_BUFFER_BYTES = 8 << 20;
@@ -89,7 +89,7 @@ final class Settings implements AutoCloseable {
     }
 
     /**
-     * Lets the memory table remember for each first byte of a key, which names a table, where it inserted last. Most keys of a commit
+     * Lets the memtable remember for each first byte of a key, which names a table, where it inserted last. Most keys of a commit
      * follow those of the one before, and need no search then. RocksDB's Java classes take this option as text only.
      */
     private static Options withInsertHints() {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs parts of the application, which mostly take microseconds: less than to wake a thread. So one thread runs them one after another, and as soon as
- * one takes long, another thread goes on with the rest; the one that is held up ends when it comes back. A part that blocks for ever
+ * one takes long, another thread continues with the rest; the one that is held up ends when it comes back. A part that blocks for ever
  * delays others by a millisecond at most. Any thread.
  */
 final class Completions {

@@ -72,11 +72,11 @@ public final class PlainValues {
         if (depth > Nesting.MAX) {
             throw invalid("the nesting is deeper than " + Nesting.MAX + " levels");
         }
-        Value content = ValueDoor.contentOf(object);
+        Value content = ValueAccessor.contentOf(object);
         if (content != null) {
             return content;
         }
-        Value token = TokenDoor.tokenOf(object);
+        Value token = TokenAccessor.tokenOf(object);
         if (token != null) {
             return token;
         }
@@ -149,8 +149,8 @@ public final class PlainValues {
                 || object instanceof Character
                 || object instanceof Enum<?>
                 || object instanceof byte[]
-                || ValueDoor.contentOf(object) != null
-                || TokenDoor.tokenOf(object) != null;
+                || ValueAccessor.contentOf(object) != null
+                || TokenAccessor.tokenOf(object) != null;
     }
 
     private static IbidException invalid(String reason) {

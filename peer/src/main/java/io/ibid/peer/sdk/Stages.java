@@ -73,7 +73,7 @@ public final class Stages implements AutoCloseable {
         T run(Runnable begun) throws Exception;
     }
 
-    /** Work that goes on by itself once it has begun. */
+    /** Work that continues by itself once it has begun. */
     public interface Ahead<T> {
 
         /** @param ended to be called once, on any thread, when it does not throw; with null for the one that there is not */

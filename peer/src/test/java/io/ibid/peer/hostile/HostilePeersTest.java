@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
-/** Whatever a partner does, the peer keeps what is right, serves others, and says whom it cut and why. */
+/** Whatever a remote peer does, the peer keeps what is right, serves others, and says whom it cut and why. */
 @Timeout(180)
 class HostilePeersTest {
     static final String DATABASE = "hostile";
@@ -64,7 +64,7 @@ class HostilePeersTest {
         proveService();
     }
 
-    /** Whatever happened: the victim and its honest partner still sync, both ways. */
+    /** Whatever happened: the victim and its honest remote peer still sync, both ways. */
     @AfterEach
     void proveServiceAndClose() {
         try {
@@ -85,15 +85,17 @@ class HostilePeersTest {
     }
 
     @Test
-    void a_partner_with_an_impossible_clock_writes_nothing_here_and_moves_no_clock() throws Exception {
-        try (HostilePartner partner = hostile(1).open()) {
+    void a_remote_peer_with_an_impossible_clock_writes_nothing_here_and_moves_no_clock() throws Exception {
+        try (HostileRemotePeer remote = hostile(1).open()) {
             long far = HybridClock.at(System.currentTimeMillis() + 3 * HybridClock.HARD_BOUND_MS);
-            partner.entry(
-                    HostilePartner.document("far"), HostilePartner.insert(far, HostilePartner.actor(1), Value.of(1)));
-            partner.entry(
-                    HostilePartner.document("now"), HostilePartner.insert(now(), HostilePartner.actor(1), Value.of(1)));
-            partner.cut(1);
-            assertThat(partner.await(Message.Ack.class).commit()).isEqualTo(1);
+            remote.entry(
+                    HostileRemotePeer.document("far"),
+                    HostileRemotePeer.insert(far, HostileRemotePeer.actor(1), Value.of(1)));
+            remote.entry(
+                    HostileRemotePeer.document("now"),
+                    HostileRemotePeer.insert(now(), HostileRemotePeer.actor(1), Value.of(1)));
+            remote.cut(1);
+            assertThat(remote.await(Message.Ack.class).commit()).isEqualTo(1);
         }
         assertThat(ids()).contains("{\"_id\":\"now\"}").doesNotContain("{\"_id\":\"far\"}");
         // What is written after it would win over everybody else for years.
@@ -105,29 +107,29 @@ class HostilePeersTest {
     @Test
     void a_floor_above_the_version_vector_ends_the_session_and_changes_nothing() throws Exception {
         long before = victim.publishedCommit();
-        try (HostilePartner partner = hostile(2).open()) {
-            Delta good = HostilePartner.insert(now(), HostilePartner.actor(1), Value.of(1));
-            VersionVector above = VersionVector.of(HostilePartner.actor(1), now() + 1_000);
-            partner.entry(
-                    HostilePartner.document("x"),
+        try (HostileRemotePeer remote = hostile(2).open()) {
+            Delta good = HostileRemotePeer.insert(now(), HostileRemotePeer.actor(1), Value.of(1));
+            VersionVector above = VersionVector.of(HostileRemotePeer.actor(1), now() + 1_000);
+            remote.entry(
+                    HostileRemotePeer.document("x"),
                     new Delta(good.vv(), good.reap(), good.epochs(), good.slots(), false, above, null));
-            partner.cut(1);
-            requireCut(partner, FaultCode.PROTOCOL, "floor");
+            remote.cut(1);
+            requireCut(remote, FaultCode.PROTOCOL, "floor");
         }
         assertThat(victim.publishedCommit()).isEqualTo(before);
     }
 
     @Test
     void documents_that_nobody_asked_for_are_not_taken() throws Exception {
-        try (HostilePartner partner = hostile(3).open()) {
+        try (HostileRemotePeer remote = hostile(3).open()) {
             for (String collection : List.of("other", "__collections", "__small_peer_info")) {
-                partner.entry(
+                remote.entry(
                         new DocumentKey(collection, DocumentId.of(Value.of("x"))),
-                        HostilePartner.insert(now(), HostilePartner.actor(1), Value.of(1)));
+                        HostileRemotePeer.insert(now(), HostileRemotePeer.actor(1), Value.of(1)));
             }
-            partner.cut(1);
-            assertThat(partner.await(Message.Ack.class).commit()).isEqualTo(1);
-            await(() -> rows(victim, "SELECT refused FROM system:sync_peers WHERE _id = '" + partner.peerKey() + "'")
+            remote.cut(1);
+            assertThat(remote.await(Message.Ack.class).commit()).isEqualTo(1);
+            await(() -> rows(victim, "SELECT refused FROM system:sync_peers WHERE _id = '" + remote.peerKey() + "'")
                     .equals(List.of("{\"refused\":{\"bounds\":0,\"clock\":0,\"permission\":1,\"subscription\":2}}")));
         }
         assertThat(rows(victim, "SELECT name FROM system:all_collections WHERE datasource = 'default'"))
@@ -136,43 +138,44 @@ class HostilePeersTest {
 
     @Test
     void a_unit_without_an_end_is_cut_at_its_limit() throws Exception {
-        try (HostilePartner partner = hostile(4).open()) {
+        try (HostileRemotePeer remote = hostile(4).open()) {
             Value filler = Value.of("x".repeat(8_000));
             for (int i = 0; i <= STAGING_BYTES_MAX / 8_000; i++) {
-                partner.entry(
-                        HostilePartner.document("endless-" + i),
-                        HostilePartner.insert(now(), HostilePartner.actor(i % 100), filler));
+                remote.entry(
+                        HostileRemotePeer.document("endless-" + i),
+                        HostileRemotePeer.insert(now(), HostileRemotePeer.actor(i % 100), filler));
                 Thread.sleep(1); // an honest pace: the credit has time to come
             }
-            requireCut(partner, FaultCode.LIMIT, "staging_bytes_max");
+            requireCut(remote, FaultCode.LIMIT, "staging_bytes_max");
         }
         assertThat(ids()).noneMatch(id -> id.contains("endless"));
     }
 
     @Test
     void more_than_was_granted_ends_the_session() throws Exception {
-        try (HostilePartner partner = hostile(5).open()) {
+        try (HostileRemotePeer remote = hostile(5).open()) {
             Value filler = Value.of("x".repeat(500_000));
-            partner.entry(
-                    HostilePartner.document("huge"), HostilePartner.insert(now(), HostilePartner.actor(1), filler));
-            requireCut(partner, FaultCode.CREDIT, "were granted");
+            remote.entry(
+                    HostileRemotePeer.document("huge"),
+                    HostileRemotePeer.insert(now(), HostileRemotePeer.actor(1), filler));
+            requireCut(remote, FaultCode.CREDIT, "were granted");
         }
     }
 
     @Test
     void two_values_under_one_dot_harm_nobody_but_their_document() throws Exception {
-        try (HostilePartner partner = hostile(6).open()) {
+        try (HostileRemotePeer remote = hostile(6).open()) {
             long hlc = now();
-            partner.entry(
-                    HostilePartner.document("twice"),
-                    HostilePartner.insert(hlc, HostilePartner.actor(1), Value.of("one")));
-            partner.cut(1);
-            partner.await(Message.Ack.class);
-            partner.entry(
-                    HostilePartner.document("twice"),
-                    HostilePartner.insert(hlc, HostilePartner.actor(1), Value.of("other")));
-            partner.cut(2);
-            partner.await(Message.Ack.class);
+            remote.entry(
+                    HostileRemotePeer.document("twice"),
+                    HostileRemotePeer.insert(hlc, HostileRemotePeer.actor(1), Value.of("one")));
+            remote.cut(1);
+            remote.await(Message.Ack.class);
+            remote.entry(
+                    HostileRemotePeer.document("twice"),
+                    HostileRemotePeer.insert(hlc, HostileRemotePeer.actor(1), Value.of("other")));
+            remote.cut(2);
+            remote.await(Message.Ack.class);
         }
         assertThat(rows(victim, "SELECT v FROM c WHERE _id = 'twice'")).containsExactly("{\"v\":\"one\"}");
         await(() -> rows(honest, "SELECT v FROM c WHERE _id = 'twice'").equals(List.of("{\"v\":\"one\"}")));
@@ -186,15 +189,15 @@ class HostilePeersTest {
         ListAppender<ILoggingEvent> warnings = new ListAppender<>();
         warnings.start();
         log.addAppender(warnings);
-        try (HostilePartner partner = hostile(6).open()) {
+        try (HostileRemotePeer remote = hostile(6).open()) {
             long hlc = now();
-            Delta lie = HostilePartner.insert(hlc, HostilePartner.actor(1), Value.of("other"));
-            VersionVector newer = lie.vv().join(VersionVector.of(HostilePartner.actor(2), hlc));
-            DocumentKey key = HostilePartner.document("twice");
-            partner.entry(key, HostilePartner.insert(hlc, HostilePartner.actor(1), Value.of("one")));
-            partner.entry(key, new Delta(newer, lie.reap(), lie.epochs(), lie.slots(), false, lie.floor(), null));
-            partner.cut(1);
-            partner.await(Message.Ack.class);
+            Delta lie = HostileRemotePeer.insert(hlc, HostileRemotePeer.actor(1), Value.of("other"));
+            VersionVector newer = lie.vv().join(VersionVector.of(HostileRemotePeer.actor(2), hlc));
+            DocumentKey key = HostileRemotePeer.document("twice");
+            remote.entry(key, HostileRemotePeer.insert(hlc, HostileRemotePeer.actor(1), Value.of("one")));
+            remote.entry(key, new Delta(newer, lie.reap(), lie.epochs(), lie.slots(), false, lie.floor(), null));
+            remote.cut(1);
+            remote.await(Message.Ack.class);
         } finally {
             log.detachAppender(warnings);
         }
@@ -203,13 +206,13 @@ class HostilePeersTest {
 
     @Test
     void an_ack_of_another_commit_ends_the_session_and_confirms_nothing() throws Exception {
-        try (HostilePartner partner = hostile(7).open()) {
-            partner.await(Message.Cut.class);
-            partner.say(new Message.Ack(1_000_000));
-            requireCut(partner, FaultCode.PROTOCOL, "ACK of 1000000");
+        try (HostileRemotePeer remote = hostile(7).open()) {
+            remote.await(Message.Cut.class);
+            remote.say(new Message.Ack(1_000_000));
+            requireCut(remote, FaultCode.PROTOCOL, "ACK of 1000000");
             assertThat(rows(
                             victim,
-                            "SELECT last_commit_acked AS n FROM system:sync_peers WHERE _id = '" + partner.peerKey()
+                            "SELECT last_commit_acked AS n FROM system:sync_peers WHERE _id = '" + remote.peerKey()
                                     + "'"))
                     .containsExactly("{\"n\":0}");
         }
@@ -217,25 +220,25 @@ class HostilePeersTest {
 
     @Test
     void a_storm_of_needs_ends_the_session() throws Exception {
-        try (HostilePartner partner = hostile(8).open()) {
+        try (HostileRemotePeer remote = hostile(8).open()) {
             List<Message.NeededDocument> wanted =
-                    List.of(new Message.NeededDocument(HostilePartner.document("proof-1"), VersionVector.EMPTY));
+                    List.of(new Message.NeededDocument(HostileRemotePeer.document("proof-1"), VersionVector.EMPTY));
             for (int i = 0; i < 8; i++) {
-                partner.await(Message.Cut.class);
-                partner.say(new Message.Need(wanted));
+                remote.await(Message.Cut.class);
+                remote.say(new Message.Need(wanted));
             }
-            requireCut(partner, FaultCode.NEED, "was needed 8 times");
+            requireCut(remote, FaultCode.NEED, "was needed 8 times");
         }
     }
 
     @Test
     void needs_of_ever_other_documents_end_the_session_too() throws Exception {
-        try (HostilePartner partner = hostile(9).open()) {
+        try (HostileRemotePeer remote = hostile(9).open()) {
             int number = 0;
             boolean isCut = false;
             while (!isCut) {
                 try {
-                    partner.await(Message.Cut.class);
+                    remote.await(Message.Cut.class);
                 } catch (IOException cut) {
                     assertThat(cut).hasMessageContaining("NEED");
                     isCut = true;
@@ -243,9 +246,9 @@ class HostilePeersTest {
                 List<Message.NeededDocument> wanted = new ArrayList<>();
                 for (int i = 0; i < 10_000; i++) {
                     wanted.add(new Message.NeededDocument(
-                            HostilePartner.document("made-up-" + number++), VersionVector.EMPTY));
+                            HostileRemotePeer.document("made-up-" + number++), VersionVector.EMPTY));
                 }
-                partner.say(new Message.Need(wanted));
+                remote.say(new Message.Need(wanted));
                 assertThat(number).as("documents needed").isLessThan(400_000);
             }
         }
@@ -265,23 +268,23 @@ class HostilePeersTest {
             {new Message.Resume(new StoreId(1, 1), 0, 0, List.of(), Message.NO_TAGS, List.of())},
         };
         for (int i = 0; i < rudeness.length; i++) {
-            try (HostilePartner partner = hostile(20 + i).open()) {
-                partner.say(rudeness[i]);
-                Message.Fault fault = partner.await(Message.Fault.class);
+            try (HostileRemotePeer remote = hostile(20 + i).open()) {
+                remote.say(rudeness[i]);
+                Message.Fault fault = remote.await(Message.Fault.class);
                 assertThat(fault.code()).as("%s", (Object) rudeness[i][0]).isEqualTo(FaultCode.PROTOCOL);
             }
         }
-        try (HostilePartner partner = hostile(40)) {
-            partner.say(new Message.Ack(1));
-            assertThat(partner.await(Message.Fault.class).code()).isEqualTo(FaultCode.PROTOCOL);
+        try (HostileRemotePeer remote = hostile(40)) {
+            remote.say(new Message.Ack(1));
+            assertThat(remote.await(Message.Fault.class).code()).isEqualTo(FaultCode.PROTOCOL);
         }
     }
 
     @Test
     void a_frame_that_cannot_be_expanded_is_told_to_operators_like_any_other_offence() throws Exception {
-        try (HostilePartner partner = hostile(41).open()) {
-            partner.raw(new byte[] {0, 0x11, 100, 1, 2, 3});
-            await(() -> lastError(partner).contains("malformed"));
+        try (HostileRemotePeer remote = hostile(41).open()) {
+            remote.raw(new byte[] {0, 0x11, 100, 1, 2, 3});
+            await(() -> lastError(remote).contains("malformed"));
         }
     }
 
@@ -289,9 +292,9 @@ class HostilePeersTest {
     void garbage_of_all_kinds_ends_only_its_own_session() throws Exception {
         Random random = new Random(7);
         for (int i = 0; i < 60; i++) {
-            try (HostilePartner partner = hostile(50 + i)) {
+            try (HostileRemotePeer remote = hostile(50 + i)) {
                 if (i % 3 > 0) {
-                    partner.greet();
+                    remote.greet();
                 }
                 byte[] garbage = new byte[2 + random.nextInt(300)];
                 random.nextBytes(garbage);
@@ -299,8 +302,8 @@ class HostilePeersTest {
                     garbage[0] = 0;
                     garbage[1] = 0x10;
                 }
-                partner.raw(garbage);
-                assertThatCode(() -> partner.await(Message.Fault.class))
+                remote.raw(garbage);
+                assertThatCode(() -> remote.await(Message.Fault.class))
                         .as("the victim answers with an ERROR or hangs up")
                         .satisfiesAnyOf(
                                 outcome -> assertThat(outcome).isNull(),
@@ -317,10 +320,10 @@ class HostilePeersTest {
             long keptAwayMs = 0;
             Message.Fault fault = null;
             while (fault == null || fault.code() == FaultCode.BUSY) {
-                try (HostilePartner partner = hostile(10)) {
-                    partner.greet();
-                    partner.say(new Message.Ack(1));
-                    fault = partner.await(Message.Fault.class);
+                try (HostileRemotePeer remote = hostile(10)) {
+                    remote.greet();
+                    remote.say(new Message.Ack(1));
+                    fault = remote.await(Message.Fault.class);
                     if (fault.code() == FaultCode.BUSY) {
                         assertThat(fault.text()).contains("after a protocol violation", "ACK");
                         keptAwayMs = Math.max(keptAwayMs, fault.retryAfterMs());
@@ -336,26 +339,26 @@ class HostilePeersTest {
         }
     }
 
-    /** The partner hears why, and operators see whom and why. */
-    private void requireCut(HostilePartner partner, FaultCode code, String why) throws IOException {
-        Message.Fault fault = partner.await(Message.Fault.class);
+    /** The remote peer hears why, and operators see whom and why. */
+    private void requireCut(HostileRemotePeer remote, FaultCode code, String why) throws IOException {
+        Message.Fault fault = remote.await(Message.Fault.class);
         assertThat(fault.code()).isEqualTo(code);
         assertThat(fault.text()).contains(why);
         await(() -> rows(
                         victim,
-                        "SELECT last_error FROM system:sync_peers WHERE _id = '" + partner.peerKey()
+                        "SELECT last_error FROM system:sync_peers WHERE _id = '" + remote.peerKey()
                                 + "' AND status = 'Not Connected'")
                 .stream()
                 .anyMatch(row -> row.contains(why)));
     }
 
-    private String lastError(HostilePartner partner) {
+    private String lastError(HostileRemotePeer remote) {
         return String.join(
-                "", rows(victim, "SELECT last_error FROM system:sync_peers WHERE _id = '" + partner.peerKey() + "'"));
+                "", rows(victim, "SELECT last_error FROM system:sync_peers WHERE _id = '" + remote.peerKey() + "'"));
     }
 
-    private HostilePartner hostile(int number) throws IOException {
-        return new HostilePartner(victim.sync().listening().getFirst(), number);
+    private HostileRemotePeer hostile(int number) throws IOException {
+        return new HostileRemotePeer(victim.sync().listening().getFirst(), number);
     }
 
     private static long now() {

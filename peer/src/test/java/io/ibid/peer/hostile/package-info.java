@@ -1,4 +1,4 @@
-/** Partners that break the rules, over real sockets: what they do to a peer that keeps them. */
+/** Remote peers that break the rules, over real sockets: what they do to a peer that keeps them. */
 @NullMarked
 package io.ibid.peer.hostile;
 

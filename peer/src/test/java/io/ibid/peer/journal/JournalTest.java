@@ -231,7 +231,7 @@ class JournalTest {
 
     private static void assertRefused(FrailFolder folder, String file, int at) {
         try {
-            Remains.read(folder, Map.of(), 0).requireWhole();
+            JournalRecovery.read(folder, Map.of(), 0).requireWhole();
         } catch (IbidException e) {
             if (e.code() == ErrorCode.STORE_CORRUPT
                     && e.getMessage().contains("the file " + file + " is damaged at byte " + at + ";")) {
@@ -246,9 +246,9 @@ class JournalTest {
 
     private static int entriesIn(Folder folder) throws IOException {
         List<byte[]> entries = new ArrayList<>();
-        Remains remains = Remains.read(folder, Map.of(), 0);
-        remains.requireWhole();
-        remains.replay((entry, position) -> entries.add(entry));
+        JournalRecovery recovery = JournalRecovery.read(folder, Map.of(), 0);
+        recovery.requireWhole();
+        recovery.replay((entry, position) -> entries.add(entry));
         return entries.size();
     }
 

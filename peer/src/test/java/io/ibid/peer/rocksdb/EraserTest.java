@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A removed value leaves the table files and the journal when it is erased. */
+/** A removed value leaves the SST files and the journal when it is erased. */
 @Tag("slow")
 @Timeout(60)
 class EraserTest {

@@ -87,13 +87,13 @@ class MeshLifeTest {
     /** Of ten peers six want everything, three have a tenant, and one wants nothing and writes documents of its own. */
     private void join(String name, int role) {
         boolean isCore = role < 6;
-        List<MeshMember> partners = new ArrayList<>();
+        List<MeshMember> remotePeers = new ArrayList<>();
         if (!core.isEmpty()) {
-            partners.add(core.getLast());
-            partners.add(core.get(random.nextInt(core.size())));
+            remotePeers.add(core.getLast());
+            remotePeers.add(core.get(random.nextInt(core.size())));
         }
         String prefix = isCore ? "" : role < 9 ? "t" + role % TENANTS + "-" : name + "-";
-        MeshMember member = new MeshMember(name, folder.resolve(name), prefix, role < 9, partners);
+        MeshMember member = new MeshMember(name, folder.resolve(name), prefix, role < 9, remotePeers);
         mesh.add(member);
         if (isCore) {
             core.add(member);

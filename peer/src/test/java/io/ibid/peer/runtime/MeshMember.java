@@ -24,7 +24,7 @@ final class MeshMember {
     private final Path folder;
     private final String prefix;
     private final boolean isSubscriber;
-    private final List<MeshMember> partners;
+    private final List<MeshMember> remotePeers;
     private boolean isSilent;
     private boolean isSecretive;
     private @Nullable OpenDatabase database;
@@ -32,14 +32,14 @@ final class MeshMember {
     /**
      * @param prefix what the ids of the documents begin with that it deals with
      * @param isSubscriber whether it wants them from others too; else nobody else writes them
-     * @param partners whom it calls
+     * @param remotePeers whom it calls
      */
-    MeshMember(String name, Path folder, String prefix, boolean isSubscriber, List<MeshMember> partners) {
+    MeshMember(String name, Path folder, String prefix, boolean isSubscriber, List<MeshMember> remotePeers) {
         this.name = name;
         this.folder = folder;
         this.prefix = prefix;
         this.isSubscriber = isSubscriber;
-        this.partners = partners;
+        this.remotePeers = remotePeers;
     }
 
     String prefix() {
@@ -75,7 +75,7 @@ final class MeshMember {
         }
     }
 
-    /** Calls its partners where they are to be found now; whom it does not call any more, it hangs up on. */
+    /** Calls its remote peers where they are to be found now; whom it does not call any more, it hangs up on. */
     void call() {
         if (database != null) {
             database.sync().change(LISTEN, addresses(), failure -> {
@@ -85,9 +85,9 @@ final class MeshMember {
     }
 
     private List<String> addresses() {
-        return partners.stream()
-                .filter(partner -> !isSilent && partner.isOpen())
-                .map(partner -> partner.database().sync().listening().getFirst())
+        return remotePeers.stream()
+                .filter(remote -> !isSilent && remote.isOpen())
+                .map(remote -> remote.database().sync().listening().getFirst())
                 .toList();
     }
 

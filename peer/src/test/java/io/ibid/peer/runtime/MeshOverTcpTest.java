@@ -45,17 +45,17 @@ class MeshOverTcpTest {
                 OpenDatabase peer = OpenDatabase.open(DatabaseOptions.peer(null, "mesh"));
                 mesh.add(peer);
                 peer.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-                List<String> partners = new ArrayList<>();
+                List<String> remotePeers = new ArrayList<>();
                 if (i > 0) {
-                    partners.add(address(mesh.get(i - 1)));
+                    remotePeers.add(address(mesh.get(i - 1)));
                 }
                 if (i == size - 1) {
-                    partners.add(address(mesh.getFirst()));
+                    remotePeers.add(address(mesh.getFirst()));
                 }
                 if (i > 2 && i <= chords + 2) {
-                    partners.add(address(mesh.get(random.nextInt(i - 1))));
+                    remotePeers.add(address(mesh.get(random.nextInt(i - 1))));
                 }
-                peer.sync().start(List.of("127.0.0.1:0"), partners);
+                peer.sync().start(List.of("127.0.0.1:0"), remotePeers);
             }
             for (int round = 0; round < rounds; round++) {
                 for (int i = 0; i < size; i++) {

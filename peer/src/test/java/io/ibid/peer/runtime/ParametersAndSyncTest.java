@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** That the parameters about what comes from partners do what they say. */
+/** That the parameters about what comes from remote peers do what they say. */
 @Timeout(180)
 class ParametersAndSyncTest {
     private static final String LOOPBACK = "127.0.0.1:0";
@@ -73,7 +73,7 @@ class ParametersAndSyncTest {
 
     @Test
     @Tag("slow")
-    void system_info_counts_what_a_scope_keeps_away_from_partners() {
+    void system_info_counts_what_a_scope_keeps_away_from_remote_peers() {
         try (OpenDatabase one = open(null);
                 OpenDatabase other = open(null)) {
             run(one, "ALTER SYSTEM SET system_info_sample_interval_secs = 1");

@@ -77,7 +77,7 @@ class ScopesOverTcpTest {
     }
 
     @Test
-    void each_partner_gets_what_its_kind_may_have_and_a_relay_passes_on_what_it_got() {
+    void each_remote_peer_gets_what_its_kind_may_have_and_a_relay_passes_on_what_it_got() {
         write("old");
         for (OpenDatabase database : List.of(server, neighbour, farServer)) {
             await(() -> has(database, "for_all", "old"));
@@ -85,7 +85,7 @@ class ScopesOverTcpTest {
         await(() -> has(server, "for_servers", "old"));
         await(() -> has(neighbour, "for_peers", "old"));
         await(() -> has(farServer, "for_peers", "old"));
-        // Every partner says that it has everything that it may have: nothing is still on its way.
+        // Every remote peer says that it has everything that it may have: nothing is still on its way.
         await(this::isConfirmed);
         assertThat(collections(server)).containsExactly("for_all", "for_servers");
         assertThat(collections(neighbour)).containsExactly("for_all", "for_peers");

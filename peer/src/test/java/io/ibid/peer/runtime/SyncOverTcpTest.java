@@ -108,12 +108,12 @@ class SyncOverTcpTest {
     }
 
     @Test
-    void what_a_partner_has_acknowledged_is_known_when_the_database_is_opened_again(@TempDir Path folder) {
+    void what_a_remote_peer_has_acknowledged_is_known_when_the_database_is_opened_again(@TempDir Path folder) {
         DatabaseOptions options = DatabaseOptions.peer(folder, "t");
-        String partner;
+        String remote;
         try (OpenDatabase one = OpenDatabase.open(options);
                 OpenDatabase other = open("t")) {
-            partner = other.peerKey();
+            remote = other.peerKey();
             other.subscribe("SELECT * FROM c", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
             one.sync().start(List.of(LOOPBACK), List.of());
             other.sync().start(List.of(), one.sync().listening());
@@ -123,7 +123,7 @@ class SyncOverTcpTest {
         }
         try (OpenDatabase again = OpenDatabase.open(options)) {
             assertThat(rows(again, "SELECT _id, last_commit_acked AS a FROM system:sync_peers"))
-                    .containsExactly("{\"_id\":\"" + partner + "\",\"a\":1}");
+                    .containsExactly("{\"_id\":\"" + remote + "\",\"a\":1}");
         }
     }
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes the walk that docs/internals/tour.md describes, and holds each of its stops against the code. */
+/** Makes the scan that docs/internals/tour.md describes, and holds each of its stops against the code. */
 @Tag("slow")
 class TourTest {
     private static final Path TOUR = Path.of("..", "docs", "internals", "tour.md");

@@ -182,7 +182,7 @@ class TransportTest {
             pair.accepted().send(frame(500_000, false), true);
             pair.accepted().close("enough");
             pair.accepted().send(frame(10, false), true);
-            // What the partner still sends must not reset the connection under the last frames.
+            // What the remote peer still sends must not reset the connection under the last frames.
             pair.dialled().send(frame(900_000, false), true);
         });
         assertThat(next(pair.dialling().frames)).hasSize(500_000);
@@ -240,7 +240,7 @@ class TransportTest {
 
     @Test
     @Tag("slow")
-    void a_partner_that_does_not_read_is_cut() throws Exception {
+    void a_remote_peer_that_does_not_read_is_cut() throws Exception {
         Recorder accepting = new Recorder();
         Transport.Listener listener = transport.listen(ANY_PORT, accepting::connected);
         try (Socket lazy =
@@ -350,17 +350,17 @@ class TransportTest {
     }
 
     @Test
-    void a_killed_partner_ends_the_link() throws Exception {
+    void a_killed_remote_peer_ends_the_link() throws Exception {
         Recorder accepting = new Recorder();
         Transport.Listener listener = transport.listen(ANY_PORT, accepting::connected);
-        Socket partner =
+        Socket remote =
                 new Socket(InetAddress.getLoopbackAddress(), listener.address().port());
         Link link = next(accepting.links);
         loop.execute(() -> link.send(frame(100, false), true));
-        InputStream in = partner.getInputStream();
+        InputStream in = remote.getInputStream();
         assertThat(in.readNBytes(104)).isEqualTo(withLength(frame(100, false)));
-        partner.setSoLinger(true, 0);
-        partner.close();
+        remote.setSoLinger(true, 0);
+        remote.close();
         assertThat(next(accepting.ends)).isNotBlank();
     }
 

@@ -307,7 +307,7 @@ class TransportThresholdTest {
         }
     }
 
-    /** The handshake gets 2,000 bytes a second, which is ten times what it needs to go on. */
+    /** The handshake gets 2,000 bytes a second, which is ten times what it needs to continue. */
     private void bytesExtendAHandshakeUpToABound() throws Exception {
         Tuning impatient = production.with(TLS_HANDSHAKE_MS, 500).with(HANDSHAKE_EXTENSION_MS, 1_000);
         try (Network network = new Network(impatient, KEY)) {

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Shares the processors between long statements and everything else. A statement runs freely for some milliseconds, enough for most;
- * then it needs one of a few permits to go on, and gives it to the next one now and then. So eight scans take turns on one processor
+ * then it needs one of a few permits to continue, and gives it to the next one now and then. So eight scans take turns on one processor
  * of two, and the other stays free for short statements, sessions and {@code /health}.
  */
 final class LongRunners {

@@ -108,7 +108,7 @@ public final class HttpEndpoint implements AutoCloseable {
         System.getProperties().putIfAbsent("helidon.serialFilter.failure.action", "IGNORE");
     }
 
-    /** The web server logs why it cannot listen, and goes on; so find out before. */
+    /** The web server logs why it cannot listen, and continues; so find out before. */
     private static void requireFree(InetAddress address, String host, int port) {
         try (ServerSocket probe = new ServerSocket()) {
             probe.setReuseAddress(true);

@@ -173,7 +173,7 @@ final class DatabaseMeters implements AutoCloseable {
         }
     }
 
-    /** A sample walks over all files and attachments, so scrapes share one for a while. */
+    /** A sample scans all files and attachments, so scrapes share one for a while. */
     private void sampleDisk() {
         DiskSample sample = disk;
         if (sample == null

@@ -108,7 +108,7 @@ final class SyncSocket implements WsListener, Wire {
         opened.accept(this);
     }
 
-    /** The web server tells of a partner who takes leave, not of one whose connection breaks: then its thread just ends. */
+    /** The web server tells of a remote peer who takes leave, not of one whose connection breaks: then its thread just ends. */
     private void awaitEnd(Thread reading) {
         try {
             reading.join();
@@ -298,7 +298,7 @@ final class SyncSocket implements WsListener, Wire {
         }
     }
 
-    /** Writes nothing, since the partner may be one who does not read: the interrupted thread closes the connection. */
+    /** Writes nothing, since the remote peer may be one who does not read: the interrupted thread closes the connection. */
     @Override
     public void close() {
         closed = true;

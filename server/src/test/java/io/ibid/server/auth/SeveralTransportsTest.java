@@ -220,11 +220,11 @@ final class SeveralTransportsTest {
                 options -> options.tls(new TlsChoice.LoopbackOnly())
                         .providers(List.of(service.webhook(FakeProvider.TIMEOUT)))));
         // The others log in through a door that closes, and so have no internet afterwards.
-        Door door = closing(new Door(server.http.port()));
+        Accessor accessor = closing(new Accessor(server.http.port()));
         Ditto carrier = device("carrier", "north", server.http.port(), service);
-        Ditto till = device("till", "north", door.port(), service);
-        Ditto visitor = device("visitor", "south", door.port(), service);
-        door.close();
+        Ditto till = device("till", "north", accessor.port(), service);
+        Ditto visitor = device("visitor", "south", accessor.port(), service);
+        accessor.close();
 
         byte[] receipt = new byte[200_000];
         new Random(1).nextBytes(receipt);
@@ -276,11 +276,11 @@ final class SeveralTransportsTest {
     }
 
     /** Forwards a loopback port until it is closed. */
-    private static final class Door implements AutoCloseable {
+    private static final class Accessor implements AutoCloseable {
         private final ServerSocket server = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
         private final List<Socket> sockets = new CopyOnWriteArrayList<>();
 
-        Door(int target) throws IOException {
+        Accessor(int target) throws IOException {
             run(() -> {
                 while (true) {
                     Socket near = server.accept();

@@ -38,7 +38,7 @@ public final class Clients {
     private static final List<String> COLLECTIONS = List.of(WRITES, TOTALS, DEVICE_WRITES);
     private static final Path COUNTER = Path.of("n");
 
-    private final Surroundings world;
+    private final Surroundings run;
     private final List<SimulatedServer> servers;
     private final SortedSet<Integer> acknowledged = new TreeSet<>();
     /** The writes whose error promised that they had no effect. */
@@ -52,8 +52,8 @@ public final class Clients {
 
     private @Nullable StoreId storeId;
 
-    public Clients(Surroundings world, List<SimulatedServer> servers) {
-        this.world = world;
+    public Clients(Surroundings run, List<SimulatedServer> servers) {
+        this.run = run;
         this.servers = servers;
     }
 
@@ -71,11 +71,11 @@ public final class Clients {
         List<SimulatedServer> leaders =
                 servers.stream().filter(server -> server.leader() != null).toList();
         if (leaders.size() > 1) {
-            world.events().add("clients", "two leaders", leaders.size());
+            run.events().add("clients", "two leaders", leaders.size());
         }
         for (SimulatedServer server : leaders) {
             SimulatedLeader leader = Objects.requireNonNull(server.leader());
-            if (world.random().nextInt(3) == 0) {
+            if (run.random().nextInt(3) == 0) {
                 read(server.name(), leader);
             } else {
                 write(server.name(), leader);
@@ -109,7 +109,7 @@ public final class Clients {
             rejected.add(number);
             return;
         }
-        int fillers = world.random().nextInt(8) == 0 ? world.random().nextInt(40) : 0;
+        int fillers = run.random().nextInt(8) == 0 ? run.random().nextInt(40) : 0;
         Database database = leader.database();
         submit(
                 database,
@@ -127,7 +127,7 @@ public final class Clients {
 
     private void onOutcome(String server, Database database, int number, Decided decided) {
         if (decided instanceof Decided.Committed(Commit commit)) {
-            world.events().add(server, "commit", commit.id() + " w" + number);
+            run.events().add(server, "commit", commit.id() + " w" + number);
             require(
                     acknowledgedCommits.add(commit.id()),
                     "C1",
@@ -137,7 +137,7 @@ public final class Clients {
             storeId = Objects.requireNonNullElse(storeId, database.store().storeId());
             require(storeId.equals(database.store().storeId()), "C5", "the store id has changed");
         } else if (decided instanceof Decided.Failed(IbidException e) && isExpected(e.code())) {
-            world.events().add(server, e.code().text(), "w" + number);
+            run.events().add(server, e.code().text(), "w" + number);
             if (e.code() == ErrorCode.CLUSTER_UNAVAILABLE) {
                 rejected.add(number);
             }
@@ -157,7 +157,7 @@ public final class Clients {
     /** A device writes locally, and syncs when it can. */
     public void writeOn(Database device) {
         int from = deviceWrites;
-        int to = from + 1 + (world.random().nextInt(4) == 0 ? world.random().nextInt(30) : 0);
+        int to = from + 1 + (run.random().nextInt(4) == 0 ? run.random().nextInt(30) : 0);
         deviceWrites = to;
         submit(
                 device,

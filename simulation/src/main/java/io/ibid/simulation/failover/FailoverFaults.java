@@ -9,15 +9,15 @@ public final class FailoverFaults {
     /** Beyond the time after which a leader gives up its term. */
     private static final long LONG_US = 14_000_000;
 
-    private final Surroundings world;
+    private final Surroundings run;
     private final SplittableRandom random;
     private final List<SimulatedServer> servers;
     private SimulatedServer assigned;
     private long endUs;
 
-    public FailoverFaults(Surroundings world, List<SimulatedServer> servers) {
-        this.world = world;
-        this.random = world.random();
+    public FailoverFaults(Surroundings run, List<SimulatedServer> servers) {
+        this.run = run;
+        this.random = run.random();
         this.servers = servers;
         this.assigned = servers.getFirst();
     }
@@ -25,7 +25,7 @@ public final class FailoverFaults {
     /** Starts the servers, and injects faults until that time. */
     public void start(long untilUs) {
         endUs = untilUs;
-        world.log().setFaultRate(random.nextInt(3) == 0 ? 0 : random.nextInt(10));
+        run.log().setFaultRate(random.nextInt(3) == 0 ? 0 : random.nextInt(10));
         servers.forEach(SimulatedServer::start);
         repeat(() -> assigned.lead(), 1_000_000);
         repeat(this::strike, 8_000_000);
@@ -39,8 +39,8 @@ public final class FailoverFaults {
     }
 
     private void later(long delayUsMax, Runnable task) {
-        world.time().after(random.nextLong(delayUsMax), () -> {
-            if (world.time().nowUs() < endUs) {
+        run.time().after(random.nextLong(delayUsMax), () -> {
+            if (run.time().nowUs() < endUs) {
                 task.run();
             }
         });
@@ -48,7 +48,7 @@ public final class FailoverFaults {
 
     /** One fault, mostly at the leader. */
     public void strike() {
-        if (world.time().nowUs() >= endUs) {
+        if (run.time().nowUs() >= endUs) {
             return;
         }
         SimulatedServer victim = random.nextInt(3) == 0 ? anyServer() : assigned;
@@ -60,9 +60,9 @@ public final class FailoverFaults {
             case 3, 4 -> disturb(victim, "pause", () -> victim.pauseFor(us));
             case 5, 6 -> disturb(victim, "deaf", () -> victim.deafenFor(us));
             case 7 -> disturb(victim, "mute", () -> victim.muteFor(us));
-            case 8 -> inject("log", "outage", () -> world.log().goDownFor(us));
-            case 9 -> inject(victim.name(), "checkpoint", () -> world.log().checkpoint(victim.disk()));
-            case 10 -> inject("log", "forgery", () -> world.log().add(null));
+            case 8 -> inject("log", "outage", () -> run.log().goDownFor(us));
+            case 9 -> inject(victim.name(), "checkpoint", () -> run.log().checkpoint(victim.disk()));
+            case 10 -> inject("log", "forgery", () -> run.log().add(null));
             default -> reassign();
         }
     }
@@ -80,7 +80,7 @@ public final class FailoverFaults {
     }
 
     private void inject(String who, String fault, Runnable effect) {
-        world.events().add(who, fault, "");
+        run.events().add(who, fault, "");
         effect.run();
     }
 
@@ -103,7 +103,7 @@ public final class FailoverFaults {
 
     /** Starts the servers that are down, and returns the one that is to lead. Pauses and outages run out by themselves. */
     public SimulatedServer end() {
-        world.log().setFaultRate(0);
+        run.log().setFaultRate(0);
         servers.forEach(SimulatedServer::start);
         servers.stream().filter(server -> !server.equals(assigned)).forEach(SimulatedServer::resign);
         return assigned;

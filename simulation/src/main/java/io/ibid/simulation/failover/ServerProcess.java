@@ -51,7 +51,7 @@ final class ServerProcess implements Clock, Randomness {
         });
     }
 
-    /** Blocks one of the process's threads: the rest of the world goes on inside this call. */
+    /** Blocks one of the process's threads: the rest of the run continues inside this call. */
     void block(BooleanSupplier until) {
         while (!isRunning() || !until.getAsBoolean()) {
             if (!isUp) {

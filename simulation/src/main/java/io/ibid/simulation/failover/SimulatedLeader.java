@@ -40,7 +40,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
 
     private record Waiter(BooleanSupplier isDone, Consumer<@Nullable Throwable> done) {}
 
-    private final Surroundings world;
+    private final Surroundings run;
     private final ServerProcess process;
     private final Term term;
     private final List<Waiter> waiters = new ArrayList<>();
@@ -50,8 +50,8 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
 
     private boolean isClosed;
 
-    SimulatedLeader(Surroundings world, ServerProcess process, Term term) {
-        this.world = world;
+    SimulatedLeader(Surroundings run, ServerProcess process, Term term) {
+        this.run = run;
         this.process = process;
         this.term = term;
     }
@@ -67,7 +67,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
                 this::startTimer,
                 this::work,
                 fsyncs(),
-                world.network().links(Surroundings.ADDRESS, this),
+                run.network().links(Surroundings.ADDRESS, this),
                 new SimulatedSignatures(PeerKey.of(key)),
                 new SimulatedBlobs(),
                 Store.cached(new BlockingStorage(), memory),
@@ -78,13 +78,13 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
         runningJobs++;
         try {
             database = new Database(
-                    env, new DatabaseConfig(identity, world.ablation(), new Parameters(true, new TreeMap<>()), sync));
+                    env, new DatabaseConfig(identity, run.ablation(), new Parameters(true, new TreeMap<>()), sync));
         } finally {
             runningJobs--;
         }
-        database.store().limitBatches(LOG_BATCH_BYTES.cap(world.batchBytes()));
+        database.store().limitBatches(LOG_BATCH_BYTES.cap(run.batchBytes()));
         database.sync().start();
-        world.network().open(Surroundings.ADDRESS, this);
+        run.network().open(Surroundings.ADDRESS, this);
     }
 
     Term term() {

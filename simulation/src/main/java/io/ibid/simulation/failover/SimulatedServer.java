@@ -14,7 +14,7 @@ public final class SimulatedServer {
     private static final long FETCH_US = 2_000;
     private static final int FETCH_RECORDS_MAX = 20;
 
-    private final Surroundings world;
+    private final Surroundings run;
     private final String name;
     private PowerCutStorage disk;
     private @Nullable Life life;
@@ -22,11 +22,11 @@ public final class SimulatedServer {
     private long muteUntilUs;
     private @Nullable IbidException refusal;
 
-    public SimulatedServer(Surroundings world, String name) {
-        this.world = world;
+    public SimulatedServer(Surroundings run, String name) {
+        this.run = run;
         this.name = name;
-        this.disk = new PowerCutStorage(world.random().nextLong());
-        world.log().onAppend(() -> {
+        this.disk = new PowerCutStorage(run.random().nextLong());
+        run.log().onAppend(() -> {
             if (life != null) {
                 life.fetchSoon();
             }
@@ -47,7 +47,7 @@ public final class SimulatedServer {
     }
 
     public boolean isAtEndOfLog() {
-        return SimulatedLog.offsetOf(disk) == world.log().end();
+        return SimulatedLog.offsetOf(disk) == run.log().end();
     }
 
     public void start() {
@@ -68,7 +68,7 @@ public final class SimulatedServer {
 
     public void loseDisk() {
         kill(true);
-        disk = new PowerCutStorage(world.random().nextLong());
+        disk = new PowerCutStorage(run.random().nextLong());
     }
 
     public void pauseFor(long us) {
@@ -79,12 +79,12 @@ public final class SimulatedServer {
 
     /** The server's records reach the log, but it does not learn of that: its acknowledgements are lost. */
     public void deafenFor(long us) {
-        deafUntilUs = world.time().nowUs() + us;
+        deafUntilUs = run.time().nowUs() + us;
     }
 
     /** The server's records are lost. */
     public void muteFor(long us) {
-        muteUntilUs = world.time().nowUs() + us;
+        muteUntilUs = run.time().nowUs() + us;
     }
 
     public void lead() {
@@ -107,15 +107,15 @@ public final class SimulatedServer {
     }
 
     private final class Life {
-        private final ServerProcess process = new ServerProcess(world.time(), world.random());
-        private final Replication protocol = new Replication(name, this::append, process, process, world.ablation());
+        private final ServerProcess process = new ServerProcess(run.time(), run.random());
+        private final Replication protocol = new Replication(name, this::append, process, process, run.ablation());
         private @Nullable SimulatedLeader leader;
         private long nextOffset;
         private boolean isFetching;
 
         private void append(byte[] record) {
-            if (process.isUp() && world.time().nowUs() >= muteUntilUs) {
-                world.log().append(record, process::isUp);
+            if (process.isUp() && run.time().nowUs() >= muteUntilUs) {
+                run.log().append(record, process::isUp);
             }
         }
 
@@ -127,18 +127,18 @@ public final class SimulatedServer {
             protocol.tick();
             fetchSoon();
             followTerm();
-            if (world.random().nextInt(10) == 0) {
+            if (run.random().nextInt(10) == 0) {
                 disk.sync();
             }
         }
 
         private boolean hearsLog() {
-            return world.log().isUp() && world.time().nowUs() >= deafUntilUs;
+            return run.log().isUp() && run.time().nowUs() >= deafUntilUs;
         }
 
         private void askForEnd() {
             if (hearsLog()) {
-                protocol.logReaches(world.log().end());
+                protocol.logReaches(run.log().end());
             } else {
                 protocol.logIsUnreachable();
             }
@@ -146,7 +146,7 @@ public final class SimulatedServer {
 
         private void fetchSoon() {
             boolean hasNews =
-                    protocol.position() == null || nextOffset != world.log().end();
+                    protocol.position() == null || nextOffset != run.log().end();
             if (hasNews && !isFetching && refusal == null) {
                 isFetching = true;
                 process.after(process.below(FETCH_US), this::fetch);
@@ -154,7 +154,7 @@ public final class SimulatedServer {
         }
 
         private void fetch() {
-            SimulatedLog log = world.log();
+            SimulatedLog log = run.log();
             isFetching = false;
             if (!hearsLog()) {
                 return;
@@ -168,7 +168,7 @@ public final class SimulatedServer {
                     read(log);
                 }
             } catch (IbidException e) {
-                world.events().add(name, "refusal", String.valueOf(e.getMessage()));
+                run.events().add(name, "refusal", String.valueOf(e.getMessage()));
                 refusal = e;
                 protocol.detach("the replica has stopped");
             }
@@ -180,7 +180,7 @@ public final class SimulatedServer {
             }
             if (SimulatedLog.offsetOf(disk) < log.start()) {
                 disk = Objects.requireNonNull(log.copyOfCheckpoint());
-                world.events().add(name, "restore", SimulatedLog.offsetOf(disk));
+                run.events().add(name, "restore", SimulatedLog.offsetOf(disk));
             }
             nextOffset = protocol.attach(disk, log.start(), log.end());
         }
@@ -225,13 +225,13 @@ public final class SimulatedServer {
             if (mustClose && process.below(4) == 0 && leader.tryClose()) {
                 leader = null;
                 protocol.stepDown();
-                world.events().add(name, "step down", String.valueOf(term.endReason()));
+                run.events().add(name, "step down", String.valueOf(term.endReason()));
             }
         }
 
         private void open(Term term) {
-            world.events().add(name, "lead", "term " + term.number());
-            leader = new SimulatedLeader(world, process, term);
+            run.events().add(name, "lead", "term " + term.number());
+            leader = new SimulatedLeader(run, process, term);
             try {
                 leader.open();
             } catch (IbidException e) {

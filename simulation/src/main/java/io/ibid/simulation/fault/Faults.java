@@ -8,7 +8,7 @@ import io.ibid.simulation.workload.Traffic;
 import java.util.List;
 import java.util.SplittableRandom;
 
-/** Everything that goes wrong in a world while it is busy, one thing at a time and at random. One thread. */
+/** Everything that goes wrong in a run while it is busy, one thing at a time and at random. One thread. */
 public final class Faults {
     private static final long CUT_US_MAX = 20_000_000;
     private static final long DOWN_US_MAX = 3_000_000;

@@ -42,7 +42,7 @@ final class Replica {
     Document document = new Document();
     BitSet known = new BitSet();
     long commit;
-    /** Per supplier, its commit up to which this replica has everything. */
+    /** Per sender, its commit up to which this replica has everything. */
     final SortedMap<Integer, Long> tokens = new TreeMap<>();
 
     private Actor actor;

@@ -148,7 +148,7 @@ final class InjectedFaults implements Interceptor {
             return inTwoCommits((head, unit) -> head.unit(part(unit, (position, entry) -> position % 2 == 1)));
         } else if (ablation.has(Switch.SPLITLANE)) {
             return inTwoCommits((head, unit) ->
-                    head.unit(part(unit, (position, entry) -> wasBackfilled(unit.supplier(), entry))));
+                    head.unit(part(unit, (position, entry) -> wasBackfilled(unit.sender(), entry))));
         }
         return real;
     }
@@ -206,7 +206,7 @@ final class InjectedFaults implements Interceptor {
                 }
             }
         }
-        return new Part(whole.supplier(), whole.reception(), entries);
+        return new Part(whole.sender(), whole.reception(), entries);
     }
 
     private boolean wasBackfilled(StoreId sender, IncomingUnit.Staged entry) {
@@ -215,7 +215,7 @@ final class InjectedFaults implements Interceptor {
     }
 
     /** Some entries of a unit, without its resume token. */
-    private record Part(StoreId supplier, Reception reception, List<Staged> entries) implements IncomingUnit {
+    private record Part(StoreId sender, Reception reception, List<Staged> entries) implements IncomingUnit {
         @Override
         public List<SidePut> sidePuts() {
             return List.of();

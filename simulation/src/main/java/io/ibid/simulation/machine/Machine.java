@@ -3,7 +3,7 @@ package io.ibid.simulation.machine;
 import java.util.SplittableRandom;
 
 /**
- * How fast the devices and links of a world are, and where the limits of their databases lie: far below those of production now and then, so that
+ * How fast the devices and links of a run are, and where the limits of their databases lie: far below those of production now and then, so that
  * a few documents reach them. Immutable.
  *
  * @param latencyUsMax of a frame
@@ -11,7 +11,7 @@ import java.util.SplittableRandom;
  * @param syncUsMax of a sync of the disk
  * @param bytesPerSecond what a link carries in one direction
  * @param chunkBytes in how large pieces changes are sent
- * @param showsDownloads whether first downloads are shown as they come
+ * @param isProgressive whether first backfills are shown as they come
  */
 public record Machine(
         long latencyUsMax,
@@ -23,7 +23,7 @@ public record Machine(
         long creditBytes,
         long stagedBytesInMemoryMax,
         long unitBytesMax,
-        boolean showsDownloads) {
+        boolean isProgressive) {
     private static final long FAST = 1L << 40;
 
     public static Machine draw(SplittableRandom random) {
@@ -40,7 +40,7 @@ public record Machine(
                 random.nextInt(3) == 0);
     }
 
-    /** Often slow, and always with small pieces: a few dozen documents are a long download. */
+    /** Often slow, and always with small pieces: a few dozen documents are a long backfill. */
     public static Machine cramped(SplittableRandom random) {
         return new Machine(
                 random.nextLong(500, random.nextBoolean() ? 200_000 : 5_000),
@@ -55,7 +55,7 @@ public record Machine(
                 random.nextBoolean());
     }
 
-    /** Quick, regular and roomy: for scenes that test one thing. */
+    /** Quick, regular and roomy: for scenarios that test one thing. */
     public static Machine quick(long stagedBytesInMemoryMax, long creditBytes, long unitBytesMax) {
         return new Machine(1, 100, 1_000, FAST, 0, 16 << 10, creditBytes, stagedBytesInMemoryMax, unitBytesMax, false);
     }
@@ -76,7 +76,7 @@ public record Machine(
                 creditBytes,
                 stagedBytesInMemoryMax,
                 unitBytesMax,
-                showsDownloads);
+                isProgressive);
     }
 
     /** The same, but half of the time a few documents fill a batch: transactions spill, and commits are written in parts. */
@@ -91,7 +91,7 @@ public record Machine(
                 creditBytes,
                 stagedBytesInMemoryMax,
                 random.nextBoolean() ? random.nextLong(1_000, 20_000) : unitBytesMax,
-                showsDownloads);
+                isProgressive);
     }
 
     /** The same, farther from each other. */
@@ -106,7 +106,7 @@ public record Machine(
                 creditBytes,
                 stagedBytesInMemoryMax,
                 unitBytesMax,
-                showsDownloads);
+                isProgressive);
     }
 
     /** The same with slower links. */
@@ -121,7 +121,7 @@ public record Machine(
                 creditBytes,
                 stagedBytesInMemoryMax,
                 unitBytesMax,
-                showsDownloads);
+                isProgressive);
     }
 
     /** The same, with changes that are sent in small pieces. */
@@ -140,7 +140,7 @@ public record Machine(
                 false);
     }
 
-    /** The same, with downloads that are shown as they come in small pieces. */
+    /** The same, with backfills that are shown as they come in small pieces. */
     public Machine showing() {
         return new Machine(
                 latencyUsMax,

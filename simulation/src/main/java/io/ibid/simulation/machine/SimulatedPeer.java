@@ -292,10 +292,10 @@ public final class SimulatedPeer {
                     machine.unitBytesMax(),
                     standard.tombstoneTtlHours());
             TreeMap<String, String> parameters = new TreeMap<>();
-            parameters.put("DITTO_INITIAL_SYNC", machine.showsDownloads() ? "PROGRESSIVE" : "STRICT");
+            parameters.put("DITTO_INITIAL_SYNC", machine.isProgressive() ? "PROGRESSIVE" : "STRICT");
             parameters.put("DITTO_STALE_PEER_POLICY", stalePeerPolicy);
             if (isServer && machine.clockSkewMsMax() == 0) {
-                // Clocks of worlds are hours apart, and yet everybody must have everything in the end.
+                // Clocks of runs are hours apart, and yet everybody must have everything in the end.
                 parameters.put("DITTO_CLOCK_AHEAD_HOURS_MAX", "1");
             }
             database = new Database(

@@ -22,9 +22,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections between the processes of a world. Each delivers frames whole, once and in order, as TCP does, and shows
+ * Connections between the processes of a run. Each delivers frames whole, once and in order, as TCP does, and shows
  * the bytes of a slow frame as they arrive; what can go wrong is that it takes
- * long, that a connection is reset at any moment with what is under way, and that a part of the network cannot reach another for a
+ * long, that a connection is reset at any moment with what is in flight, and that a part of the network cannot reach another for a
  * while: then frames wait, dials fail, and only time tells the ends. One thread.
  */
 public final class SimulatedNetwork {
@@ -57,7 +57,7 @@ public final class SimulatedNetwork {
 
         String to();
 
-        /** Both ends are gone, and frames under way are lost. */
+        /** Both ends are gone, and frames in flight are lost. */
         void reset();
 
         /** This end is gone and the other is not told: only silence tells it. */
@@ -209,7 +209,7 @@ public final class SimulatedNetwork {
         return from + " " + to;
     }
 
-    /** Resets one connection, if there is one: frames under way are lost. */
+    /** Resets one connection, if there is one: frames in flight are lost. */
     public void resetOne() {
         if (!ends.isEmpty()) {
             ends.get(random.nextInt(ends.size())).reset();

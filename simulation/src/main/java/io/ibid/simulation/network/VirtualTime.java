@@ -3,7 +3,7 @@ package io.ibid.simulation.network;
 import java.util.PriorityQueue;
 
 /**
- * The one queue that everything in a simulated world happens in: by time, and at one time in the order in which it was planned. Time
+ * The one queue that everything in a simulated run happens in: by time, and at one time in the order in which it was planned. Time
  * passes only by taking the next event, so a minute costs nothing in which nothing happens. One thread.
  */
 public final class VirtualTime {

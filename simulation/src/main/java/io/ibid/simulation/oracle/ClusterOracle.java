@@ -12,7 +12,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.Population;
-import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.population.SimulatedQuery;
 import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
@@ -39,7 +39,7 @@ public final class ClusterOracle {
     private final Oracle oracle;
     private final List<SimulatedPeer> peers;
 
-    private final TreeMap<Wish, QueryKey> keys = new TreeMap<>();
+    private final TreeMap<SimulatedQuery, QueryKey> keys = new TreeMap<>();
 
     public ClusterOracle(Conditions conditions, Oracle oracle, List<SimulatedPeer> peers) {
         this.conditions = conditions;
@@ -53,19 +53,19 @@ public final class ClusterOracle {
             SimulatedPeer.Process process = other.process();
             if (other != peer && process != null) {
                 tokenHolds(peer.number(), state, process.database().store().storeId());
-                SortedSet<Wish> promised = oracle.claims().always(peer.number());
+                SortedSet<SimulatedQuery> promised = oracle.guarantees().always(peer.number());
                 oracle.has("I9", peer.number(), state, other.number(), acknowledged(process, peer), promised);
             }
         }
     }
 
     /** For each query that it calls complete, however lately that was subscribed to. */
-    public void tokenHolds(int peer, Published state, StoreId supplier) {
-        Token stored = state.token(supplier);
-        Integer other = oracle.ownerOf(supplier);
+    public void tokenHolds(int peer, Published state, StoreId sender) {
+        Token stored = state.token(sender);
+        Integer other = oracle.ownerOf(sender);
         if (stored != null && other != null) {
             ResumeToken token = ResumeToken.decode(stored.bytes());
-            SortedSet<Wish> complete = wishesAmong(peer, token.complete());
+            SortedSet<SimulatedQuery> complete = queriesAmong(peer, token.complete());
             oracle.has("I6", peer, state, other, token.commit(), complete);
         }
     }
@@ -73,30 +73,30 @@ public final class ClusterOracle {
     /** The peer has opened its store. */
     public void started(int peer, Published state) {
         oracle.opened(peer, state.storeId());
-        oracle.stores().forEach(supplier -> supplied(peer, state, supplier));
+        oracle.stores().forEach(sender -> supplied(peer, state, sender));
     }
 
-    /** Notes for which of its wishes the peer shows something of the supplier's. */
-    public void supplied(int peer, Published state, StoreId supplier) {
-        Token stored = state.token(supplier);
+    /** Notes for which of its subscriptions the peer shows something of the sender's. */
+    public void supplied(int peer, Published state, StoreId sender) {
+        Token stored = state.token(sender);
         if (stored != null && conditions.changesSubscriptions()) {
             ResumeToken token = ResumeToken.decode(stored.bytes());
             ResumeToken.Partial partial = token.partial();
-            oracle.claims()
+            oracle.guarantees()
                     .supplied(
                             peer,
-                            wishesAmong(peer, token.complete()),
-                            partial == null ? Set.of() : wishesAmong(peer, partial.queries()));
+                            queriesAmong(peer, token.complete()),
+                            partial == null ? Set.of() : queriesAmong(peer, partial.queries()));
         }
     }
 
-    private SortedSet<Wish> wishesAmong(int peer, Set<QueryKey> queries) {
-        SortedSet<Wish> wishes = new TreeSet<>(oracle.claims().wished(peer));
-        if (!queries.contains(QueryKey.EVERYTHING)) {
-            wishes.removeIf(
-                    wish -> !queries.contains(keys.computeIfAbsent(wish, it -> QueryKey.of(it.subscription()))));
+    private SortedSet<SimulatedQuery> queriesAmong(int peer, Set<QueryKey> among) {
+        SortedSet<SimulatedQuery> queries = new TreeSet<>(oracle.guarantees().subscribed(peer));
+        if (!among.contains(QueryKey.EVERYTHING)) {
+            queries.removeIf(
+                    query -> !among.contains(keys.computeIfAbsent(query, it -> QueryKey.of(it.subscription()))));
         }
-        return wishes;
+        return queries;
     }
 
     /** What a process believes that a peer has, as users read it. */
@@ -158,7 +158,7 @@ public final class ClusterOracle {
     private boolean isAllInOrder() {
         return !conditions.isScripted()
                 && conditions.machine().clockSkewMsMax() <= 1_000
-                && oracle.claims().isAllInOrder();
+                && oracle.guarantees().isAllInOrder();
     }
 
     /** Documents that came after something that depends on them, as far as the sessions of the process have noticed. */
@@ -199,25 +199,25 @@ public final class ClusterOracle {
     }
 
     private boolean mayBeRefused(DocumentKey key) {
-        return oracle.claims().isLocked(key) || oracle.claims().wasRestricted(key);
+        return oracle.guarantees().isLocked(key) || oracle.guarantees().wasRestricted(key);
     }
 
-    private void neighbours(SimulatedPeer supplier, SimulatedPeer receiver) {
-        SimulatedPeer.Process process = processOf(supplier);
+    private void neighbours(SimulatedPeer sender, SimulatedPeer receiver) {
+        SimulatedPeer.Process process = processOf(sender);
         try (Published has = process.database().published();
                 Published gets = processOf(receiver).database().published()) {
-            oracle.caughtUp(supplier.number(), has, receiver.number(), gets);
+            oracle.caughtUp(sender.number(), has, receiver.number(), gets);
             long acknowledged = acknowledged(process, receiver);
             if (isRefusing(process, receiver)) {
                 if (acknowledged >= has.commitId()) {
                     throw new Violation(
                             "I9",
-                            supplier.address() + " is synced with " + receiver.address() + ", which refuses a change");
+                            sender.address() + " is synced with " + receiver.address() + ", which refuses a change");
                 }
             } else if (acknowledged != has.commitId()) {
                 throw new Violation(
                         "I9",
-                        supplier.address() + " is quiet at commit " + has.commitId() + " and " + receiver.address()
+                        sender.address() + " is quiet at commit " + has.commitId() + " and " + receiver.address()
                                 + " has acknowledged only " + acknowledged);
             }
         }

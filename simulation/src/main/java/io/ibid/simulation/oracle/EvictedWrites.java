@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Invariant I15: EVICT loses no write of the evicting device. The write reaches another peer, or the device still has it. */
 final class EvictedWrites {
-    private final Claims claims;
+    private final Guarantees guarantees;
     private final Shares shares;
     private final Map<Integer, TreeSet<DocumentKey>> evictedByPeer = new TreeMap<>();
 
@@ -25,9 +25,9 @@ final class EvictedWrites {
     /** Peers whose folder was put back, and so lost writes for another reason. */
     private final BitSet restored = new BitSet();
 
-    EvictedWrites(Claims claims, Shares shares) {
+    EvictedWrites(Guarantees guarantees, Shares shares) {
         this.shares = shares;
-        this.claims = claims;
+        this.guarantees = guarantees;
     }
 
     void evicted(int peer, DocumentKey key) {
@@ -53,7 +53,7 @@ final class EvictedWrites {
      */
     void requireKept(int device, Published state, boolean hasServer, Function<DocumentKey, List<Written>> writes) {
         for (DocumentKey key : evictedByPeer.getOrDefault(device, new TreeSet<>())) {
-            if (!shares.count("I15", !restored.get(device) && claims.isUnhindered(key))) {
+            if (!shares.count("I15", !restored.get(device) && guarantees.isUnhindered(key))) {
                 continue;
             }
             Record copy = state.retained().get(key);

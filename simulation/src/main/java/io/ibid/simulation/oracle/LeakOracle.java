@@ -20,12 +20,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks into every frame for what its sender must not send to its receiver. Values carry marks that occur nowhere else; a mark that comes to a peer
- * while a scope keeps its collection from a partner must not be in any frame to that partner, until the scope opens. One thread.
+ * while a scope keeps its collection from a remote peer must not be in any frame to that remote peer, until the scope opens. One thread.
  */
 public final class LeakOracle {
     private static final byte[] MARK = "secret-".getBytes(StandardCharsets.US_ASCII);
 
-    private final Claims claims;
+    private final Guarantees guarantees;
     private final int peers;
     private final List<SortedSet<Long>> known = new ArrayList<>();
     /** By sender, receiver and collection. */
@@ -34,8 +34,8 @@ public final class LeakOracle {
     private long planted;
     private @Nullable Violation leak;
 
-    public LeakOracle(Claims claims, int peers) {
-        this.claims = claims;
+    public LeakOracle(Guarantees guarantees, int peers) {
+        this.guarantees = guarantees;
         this.peers = peers;
         for (int i = 0; i < peers; i++) {
             known.add(new TreeSet<>());
@@ -73,7 +73,7 @@ public final class LeakOracle {
     private void learn(int peer, String collection, long mark) {
         if (known.get(peer).add(mark)) {
             for (int other = 0; other < peers; other++) {
-                if (!claims.isOpen(peer, other, collection)) {
+                if (!guarantees.isOpen(peer, other, collection)) {
                     forbidden
                             .computeIfAbsent(way(peer, other), way -> new TreeMap<>())
                             .computeIfAbsent(collection, name -> new TreeSet<>())
@@ -90,7 +90,7 @@ public final class LeakOracle {
             forbidden
                     .getOrDefault(way(peer, other), new TreeMap<>())
                     .keySet()
-                    .removeIf(collection -> claims.isOpen(peer, receiver, collection));
+                    .removeIf(collection -> guarantees.isOpen(peer, receiver, collection));
         }
     }
 

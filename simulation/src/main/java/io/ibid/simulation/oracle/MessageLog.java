@@ -9,7 +9,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all frames of a world and keeps which kinds of messages there were. One thread. */
+/** Reads all frames of a run and keeps which kinds of messages there were. One thread. */
 public final class MessageLog {
     /** The messages and RESET reasons that a range of seeds should reach. Those about set-aside documents are left to scripted tests. */
     public static final List<String> ALL = List.of(
@@ -57,7 +57,7 @@ public final class MessageLog {
         };
     }
 
-    /** For worlds in which all are honest. The next session mends the harm, so nothing else would tell. */
+    /** For runs in which all are honest. The next session fixes the harm, so nothing else would tell. */
     public void requireNobodyAccused() {
         if (accusation != null) {
             throw new Violation("I12", "an honest peer was cut off: " + accusation);

@@ -26,7 +26,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.population.SimulatedQuery;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -43,11 +43,11 @@ import org.jspecify.annotations.Nullable;
  * Knows what every transaction wrote and what its writer had seen, and checks after every commit what readers can see there. It believes
  * nothing that the engine says about itself: it looks at the version vectors of the documents alone.
  *
- * <p>What may be expected of whom is for {@link Claims} to say.
+ * <p>What may be expected of whom is for {@link Guarantees} to say.
  */
 public final class Oracle {
 
-    private final Claims claims;
+    private final Guarantees guarantees;
     private final Shares shares = new Shares();
     private final TreeMap<StoreId, Integer> peerByStore = new TreeMap<>();
 
@@ -72,9 +72,9 @@ public final class Oracle {
     private final BitSet lost = new BitSet();
 
     /** @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of every peer */
-    public Oracle(Claims claims, int watchedOneIn) {
-        this.claims = claims;
-        this.evictedWrites = new EvictedWrites(claims, shares);
+    public Oracle(Guarantees guarantees, int watchedOneIn) {
+        this.guarantees = guarantees;
+        this.evictedWrites = new EvictedWrites(guarantees, shares);
         this.watchedOneIn = watchedOneIn;
     }
 
@@ -82,8 +82,8 @@ public final class Oracle {
         return watchedOneIn == 1 || name(key).hashCode() % watchedOneIn == 0;
     }
 
-    public Claims claims() {
-        return claims;
+    public Guarantees guarantees() {
+        return guarantees;
     }
 
     public Shares shares() {
@@ -145,15 +145,16 @@ public final class Oracle {
                     VersionVector before = knownToWriter(head, write);
                     known.put(write.key(), before);
                     Dot dot = Written.newDot(before, write.delta().vv());
-                    claims.written(peer, write.key(), head.record(write.key()), write.delta());
+                    guarantees.written(peer, write.key(), head.record(write.key()), write.delta());
                     truth.computeIfAbsent(write.key(), fresh -> new Document()).merge(write.delta(), 1, Ablation.NONE);
                     boolean deletes = Written.isDeletion(write.delta());
                     if (deletes) {
                         deleted.add(write.key());
-                        claims.deleted(write.key());
+                        guarantees.deleted(write.key());
                     }
-                    if ((deletes && !Wish.isTracedBy(write.delta().hint())) || isTorn(write.key(), before, deletes)) {
-                        claims.untraced(write.key());
+                    if ((deletes && !SimulatedQuery.isTracedBy(write.delta().hint()))
+                            || isTorn(write.key(), before, deletes)) {
+                        guarantees.untraced(write.key());
                     }
                     if (dot != null) {
                         dots.put(write.key(), dot);
@@ -256,7 +257,7 @@ public final class Oracle {
             }
             Record record = state.record(touch.key());
             VersionVector vv = record == null ? VersionVector.EMPTY : record.vv();
-            if (touch.evicted() || shown.evicted.containsKey(touch.key()) || claims.mayHide(peer, touch.key())) {
+            if (touch.evicted() || shown.evicted.containsKey(touch.key()) || guarantees.mayHide(peer, touch.key())) {
                 loseUnlessKept(shown, touch.key(), shown.latest(touch.key()), vv);
             }
             shown.note(touch.key(), commit.id(), Shown.Version.of(record));
@@ -289,7 +290,7 @@ public final class Oracle {
         if (!had.isAtMost(has)) {
             shown.gaps.lose(key, had);
             everLost.add(key);
-            claims.wentBack();
+            guarantees.wentBack();
         }
     }
 
@@ -314,7 +315,7 @@ public final class Oracle {
     /** A server resumes a transfer even if it has more evictions than it can name, and the staged part may contain those documents. */
     void offeredCheckpoint(int sender) {
         Shown shown = shown(sender);
-        if (claims.isServer(sender) && shown.gaps.openSince(0).size() > SyncThreshold.RESUME_EVICTIONS.value()) {
+        if (guarantees.isServer(sender) && shown.gaps.openSince(0).size() > SyncThreshold.RESUME_EVICTIONS.value()) {
             shown.unreported.addAll(shown.gaps.lostDocuments());
         }
     }
@@ -328,7 +329,8 @@ public final class Oracle {
     /** @param record the peer's version, if a query by kind may select it */
     private boolean isInOrder(int peer, DocumentKey key, @Nullable Record record) {
         return !shown(peer).gaps.isOpen(key)
-                && (claims.isInOrder(peer, key) || (record != null && claims.isInOrderWhileSelected(peer, record)));
+                && (guarantees.isInOrder(peer, key)
+                        || (record != null && guarantees.isInOrderWhileSelected(peer, record)));
     }
 
     private void see(Shown shown, Written transaction, DocumentKey key, VersionVector vv, List<Written> fresh) {
@@ -379,7 +381,7 @@ public final class Oracle {
     public void reopened(int peer, Published state) {
         Shown shown = shown(peer);
         for (DocumentKey key : shown.history.keySet()) {
-            if (claims.mayHide(peer, key)) {
+            if (guarantees.mayHide(peer, key)) {
                 shown.evicted.merge(key, shown.latest(key), VersionVector::join);
             }
         }
@@ -390,7 +392,8 @@ public final class Oracle {
                 shown,
                 Long.MAX_VALUE,
                 (key, had) -> shares.count(
-                        "I8", !shown.evicted.containsKey(key) && !claims.isOutlived(key) && !claims.isLocked(key)),
+                        "I8",
+                        !shown.evicted.containsKey(key) && !guarantees.isOutlived(key) && !guarantees.isLocked(key)),
                 "what it had shown before");
         shown.evicted.forEach((key, had) -> loseUnlessKept(shown, key, had, vv(state, key)));
         shown.evicted.clear();
@@ -429,7 +432,7 @@ public final class Oracle {
         for (DocumentKey key : truth.keySet()) {
             loseUnlessKept(shown(peer), key, evictedWrites.everShown(peer, key), vv(state, key));
             if (shown(peer).gaps.isLost(key)) {
-                claims.rolledBack(peer, key);
+                guarantees.rolledBack(peer, key);
             }
         }
         inheritGaps(shown(peer), everLost);
@@ -437,7 +440,7 @@ public final class Oracle {
             if (transaction.origin() == peer && !shown(peer).seen.get(transaction.id())) {
                 rolledBack.set(transaction.id());
                 transactionByTick.remove(peer + " " + transaction.time());
-                claims.wentBack();
+                guarantees.wentBack();
             }
         }
     }
@@ -477,30 +480,36 @@ public final class Oracle {
         transactionByTick.remove(transaction.origin() + " " + transaction.time());
     }
 
-    /** The receiver has, durably, everything that it is promised of what the supplier had shown at its commit. */
-    void has(String invariant, int receiver, Published state, int supplier, long commit, SortedSet<Wish> wishes) {
+    /** The receiver has, durably, everything that it is promised of what the sender had shown at its commit. */
+    void has(
+            String invariant,
+            int receiver,
+            Published state,
+            int sender,
+            long commit,
+            SortedSet<SimulatedQuery> queries) {
         // With logins, undelivered work holds the synced commit behind the acknowledged one, and the sender may have
         // evicted in between.
-        List<DocumentKey> evictedSince = invariant.equals("I9") && claims.hasLogins()
-                ? shown(supplier).gaps.openSince(commit)
+        List<DocumentKey> evictedSince = invariant.equals("I9") && guarantees.hasLogins()
+                ? shown(sender).gaps.openSince(commit)
                 : List.of();
         BiPredicate<DocumentKey, Shown.Version> promised = (key, had) -> {
-            Record own = Claims.selectsByKind(wishes, key.collection()) ? state.record(key) : null;
-            return Claims.isWanted(wishes, key, had.kind(), own)
+            Record own = Guarantees.selectsByKind(queries, key.collection()) ? state.record(key) : null;
+            return Guarantees.isWanted(queries, key, had.kind(), own)
                     && shares.count(
                             invariant,
                             !shown(receiver).gaps.isLost(key)
                                     && !evictedSince.contains(key)
-                                    && claims.isPromised(supplier, receiver, wishes, key, had.kind(), own));
+                                    && guarantees.isPromised(sender, receiver, queries, key, had.kind(), own));
         };
         requireKept(
                 invariant,
                 receiver,
                 state,
-                shown(supplier),
+                shown(sender),
                 commit,
                 promised,
-                "what peer " + supplier + " had at commit " + commit);
+                "what peer " + sender + " had at commit " + commit);
     }
 
     private static void requireKept(
@@ -535,18 +544,18 @@ public final class Oracle {
         evictedWrites.requireKept(device, state, hasServer, key -> byDocument.getOrDefault(key, List.of()));
     }
 
-    /** Between two neighbours: the receiver has everything of the supplier's that it is owed, and nothing older. */
-    void caughtUp(int supplier, Published has, int receiver, Published gets) {
+    /** Between two neighbours: the receiver has everything of the sender's that it is owed, and nothing older. */
+    void caughtUp(int sender, Published has, int receiver, Published gets) {
         try (ChangeScan scan = has.changes(null, 0, null)) {
             for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
                 Record record = has.record(entry.key());
                 if (record != null
-                        && isChecked(supplier, receiver, record, entry.origin(), gets)
+                        && isChecked(sender, receiver, record, entry.origin(), gets)
                         && !record.vv().isAtMost(vv(gets, entry.key()))) {
                     throw new Violation(
                             "I4",
                             "peer " + receiver + " has of " + name(entry.key()) + " only " + vv(gets, entry.key())
-                                    + ", and its neighbour " + supplier + " has " + record.vv());
+                                    + ", and its neighbour " + sender + " has " + record.vv());
                 }
             }
         }
@@ -556,22 +565,22 @@ public final class Oracle {
      * A sender does not return a version to the peer from which it came, unless that peer reports an eviction. In two cases it does not, and
      * the document comes back only by anti-entropy.
      */
-    private boolean isEvictionUnreported(int supplier, int receiver, Published gets, DocumentKey key) {
+    private boolean isEvictionUnreported(int sender, int receiver, Published gets, DocumentKey key) {
         Shown shown = shown(receiver);
         boolean isCopyUnwanted =
-                !gets.retained().copies(key).isEmpty() && !claims.subscribesTo(supplier, key.collection());
+                !gets.retained().copies(key).isEmpty() && !guarantees.subscribesTo(sender, key.collection());
         return shown.gaps.isLost(key) && (shown.unreported.contains(key) || isCopyUnwanted);
     }
 
     /**
-     * Everything that was ever written counts here, and every deletion too, were it forgotten since. Only for worlds in which nobody loses power and
+     * Everything that was ever written counts here, and every deletion too, were it forgotten since. Only for runs in which nobody loses power and
      * nobody is away for longer than servers remember.
      */
     void isTrue(int peer, Published state) {
         truth.forEach((key, document) -> {
             Record record = state.record(key);
             String shown = record == null ? "" : liveState(record.document());
-            if (shares.count("I5", !claims.isLocked(key)) && !shown.equals(liveState(document))) {
+            if (shares.count("I5", !guarantees.isLocked(key)) && !shown.equals(liveState(document))) {
                 throw new Violation(
                         "I5",
                         "peer " + peer + " shows in the end of " + name(key) + " " + shown + ", not "
@@ -580,16 +589,19 @@ public final class Oracle {
         });
     }
 
-    /** @param origin the store from which the supplier has its version */
-    private boolean isChecked(int supplier, int receiver, Record has, @Nullable StoreId origin, Published state) {
+    /** @param origin the store from which the sender has its version */
+    private boolean isChecked(int sender, int receiver, Record has, @Nullable StoreId origin, Published state) {
         Record gets = state.record(has.key());
         boolean isPresumedHeld =
-                state.storeId().equals(origin) && isEvictionUnreported(supplier, receiver, state, has.key());
-        boolean mayBePurged = has.isTombstone() && claims.isOutlived(has.key()) && gets == null;
-        return claims.user(receiver).rights().mayRead(has.key())
-                && Claims.isWanted(
-                        claims.wished(receiver), has.key(), gets == null ? Wish.kind(has) : Value.MISSING, gets)
-                && shares.count("I4", !mayBePurged && !isPresumedHeld && isOwed(supplier, receiver, has, gets));
+                state.storeId().equals(origin) && isEvictionUnreported(sender, receiver, state, has.key());
+        boolean mayBePurged = has.isTombstone() && guarantees.isOutlived(has.key()) && gets == null;
+        return guarantees.user(receiver).rights().mayRead(has.key())
+                && Guarantees.isWanted(
+                        guarantees.subscribed(receiver),
+                        has.key(),
+                        gets == null ? SimulatedQuery.kind(has) : Value.MISSING,
+                        gets)
+                && shares.count("I4", !mayBePurged && !isPresumedHeld && isOwed(sender, receiver, has, gets));
     }
 
     /**
@@ -608,16 +620,16 @@ public final class Oracle {
                 .filter(key -> {
                     Record own = state.record(key);
                     Value kind = own == null ? has.at(key, position).kind() : Value.MISSING;
-                    return Claims.isWanted(claims.wished(receiver), key, kind, own);
+                    return Guarantees.isWanted(guarantees.subscribed(receiver), key, kind, own);
                 })
                 .toList();
     }
 
     /** By kind the receiver's own version decides: what no longer matches there is left as it is. */
-    private boolean isOwed(int supplier, int receiver, Record has, @Nullable Record gets) {
-        return claims.mayPass(supplier, receiver, has.key())
-                && (claims.isOwed(supplier, receiver, has.key())
-                        || claims.isOwedWhileSelected(supplier, receiver, gets == null ? has : gets));
+    private boolean isOwed(int sender, int receiver, Record has, @Nullable Record gets) {
+        return guarantees.mayPass(sender, receiver, has.key())
+                && (guarantees.isOwed(sender, receiver, has.key())
+                        || guarantees.isOwedWhileSelected(sender, receiver, gets == null ? has : gets));
     }
 
     private static String liveState(Document document) {

@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The invariants of worlds with logins and attachments, in which peer 0 is the server. One thread.
+ * The invariants of runs with logins and attachments, in which peer 0 is the server. One thread.
  *
  * <ul>
  *   <li>I16: every acknowledged write reaches the server with its attachments, once its user has a login that permits it.
@@ -81,7 +81,7 @@ public final class ShopOracle {
     }
 
     private final Oracle oracle;
-    private final Claims claims;
+    private final Guarantees guarantees;
     private final List<SimulatedPeer> peers;
     private final List<Write> writes = new ArrayList<>();
 
@@ -92,7 +92,7 @@ public final class ShopOracle {
 
     public ShopOracle(Oracle oracle, List<SimulatedPeer> peers) {
         this.oracle = oracle;
-        this.claims = oracle.claims();
+        this.guarantees = oracle.guarantees();
         this.peers = peers;
     }
 
@@ -100,7 +100,7 @@ public final class ShopOracle {
 
     public void loggedIn(int device, User user) {
 
-        claims.loggedIn(device, user);
+        guarantees.loggedIn(device, user);
         for (Write write : writes) {
             write.wasPermitted |= write.device() == device
                     && write.user.equals(user.name())
@@ -122,7 +122,7 @@ public final class ShopOracle {
         for (Change.DocumentChange document : change.documents()) {
             if (document instanceof Change.Write changed && transaction.dots().containsKey(changed.key())) {
                 Write write = new Write(transaction, changed.key(), head.commitId() + 1, user);
-                User present = claims.user(peer);
+                User present = guarantees.user(peer);
                 write.wasPermitted |=
                         present.name().equals(user.name()) && present.rights().mayWrite(write.key);
                 write.content = contentIn(changed.delta().slots(), write.dot());
@@ -166,7 +166,7 @@ public final class ShopOracle {
                     continue;
                 }
                 if (peer != write.device()) {
-                    if (oracle.shares().count("I18", !claims.wasScoped(write.device(), write.key.collection()))
+                    if (oracle.shares().count("I18", !guarantees.wasScoped(write.device(), write.key.collection()))
                             && !write.wasPermitted
                             && !cells(record.document().slots(), write.dot()).isEmpty()) {
                         throw new Violation(
@@ -241,7 +241,7 @@ public final class ShopOracle {
     }
 
     private void requireHidden(int device, Published state) {
-        User user = claims.user(device);
+        User user = guarantees.user(device);
 
         for (Write write : writes) {
             if (write.device() == device
@@ -258,7 +258,7 @@ public final class ShopOracle {
         for (DocumentKey key : oracle.documents()) {
             if (!user.rights().mayRead(key) && !authored.contains(new Authored(device, user.name(), key))) {
                 Record record = state.record(key);
-                if (oracle.shares().count("I18", !claims.wasScoped(device, key.collection()))
+                if (oracle.shares().count("I18", !guarantees.wasScoped(device, key.collection()))
                         && record != null
                         && record.isVisible(false)) {
                     throw new Violation("I18", user + " sees " + Oracle.name(key) + " on peer " + device);
@@ -268,7 +268,7 @@ public final class ShopOracle {
     }
 
     private boolean isOfPresentUser(Write write) {
-        return write.user.equals(claims.user(write.device()).name());
+        return write.user.equals(guarantees.user(write.device()).name());
     }
 
     /** A write is owed to the server if it was acknowledged, neither the app nor a restore has taken it back, and no sync scope may have kept it local. */
@@ -276,14 +276,14 @@ public final class ShopOracle {
         return !write.isGivenUp
                 && !isDeletedUnseen(write)
                 && oracle.isAcknowledged(write.transaction)
-                && !claims.wasScoped(write.device(), write.key.collection());
+                && !guarantees.wasScoped(write.device(), write.key.collection());
     }
 
     /** A server may refuse in silence the deletion of a document that never left its device, since nothing would remain of either. */
     private boolean isDeletedUnseen(Write write) {
         VersionVector deleted = write.deleted;
         return deleted != null
-                && claims.wasRestricted(write.key)
+                && guarantees.wasRestricted(write.key)
                 && IntStream.range(0, peers.size())
                         .filter(peer -> peer != write.device())
                         .mapToObj(peer -> oracle.everShown(peer, write.key))
@@ -307,7 +307,9 @@ public final class ShopOracle {
             return new Violation("I16", "the server has not started again after its last fault");
         }
         for (Write write : writes) {
-            if (isOfPresentUser(write) && claims.user(write.device()).rights().mayWrite(write.key) && isOwed(write)) {
+            if (isOfPresentUser(write)
+                    && guarantees.user(write.device()).rights().mayWrite(write.key)
+                    && isOwed(write)) {
                 if (!hasReached(SERVER, write)) {
                     return new Violation("I16", "the server never got " + write);
                 }

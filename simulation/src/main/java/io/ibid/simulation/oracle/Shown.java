@@ -4,7 +4,7 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
-import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.population.SimulatedQuery;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
@@ -33,7 +33,7 @@ final class Shown {
         static final Version NONE = new Version(VersionVector.EMPTY, Value.MISSING);
 
         static Version of(@Nullable Record record) {
-            return record == null ? NONE : new Version(record.vv(), Wish.kind(record));
+            return record == null ? NONE : new Version(record.vv(), SimulatedQuery.kind(record));
         }
     }
 

@@ -1,6 +1,6 @@
 package io.ibid.simulation.oracle;
 
-/** An invariant does not hold in a simulated world. */
+/** An invariant does not hold in a simulated run. */
 public final class Violation extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

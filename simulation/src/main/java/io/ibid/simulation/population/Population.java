@@ -1,6 +1,6 @@
 package io.ibid.simulation.population;
 
-import io.ibid.simulation.population.Wish.Form;
+import io.ibid.simulation.population.SimulatedQuery.Form;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -9,12 +9,12 @@ import java.util.TreeSet;
 import java.util.stream.IntStream;
 
 /**
- * The peers of a world: who is linked with whom, and who wants what from the beginning. Immutable.
+ * The peers of a run: who is linked with whom, and who wants what from the beginning. Immutable.
  *
  * @param parents in a tree the peer that leads towards peer 0
  * @param dials per peer the numbers of the peers it dials; together they connect everybody
  * @param servers per peer whether it takes everything as a server does
- * @param wishes per peer what it subscribes to when the world begins; a server's are what it gets without
+ * @param queries per peer what it subscribes to when the run begins; a server's are what it gets without
  * @param isShrinking whether nobody wants, nor writes, what the peer above it does not want: then everything anybody wants is promised
  */
 public record Population(
@@ -22,7 +22,7 @@ public record Population(
         List<Integer> parents,
         List<List<Integer>> dials,
         List<Boolean> servers,
-        List<SortedSet<Wish>> wishes,
+        List<SortedSet<SimulatedQuery>> queries,
         boolean isShrinking) {
     private static final int FULL_MESH_MAX = 8;
     private static final List<Form> STABLE = List.of(Form.WHOLE, Form.ID_PREFIX, Form.FIELD);
@@ -55,33 +55,33 @@ public record Population(
         List<Integer> parents = shape.parents(random, count);
         List<List<Integer>> dials = shape.dials(random, parents);
         List<Boolean> servers = new ArrayList<>();
-        List<SortedSet<Wish>> wishes = new ArrayList<>();
-        SortedSet<Wish> common = common(random, collections, tenants);
+        List<SortedSet<SimulatedQuery>> queries = new ArrayList<>();
+        SortedSet<SimulatedQuery> common = common(random, collections, tenants);
         for (int i = 0; i < count; i++) {
             boolean mayServe = spread != Spread.SHRINKING || i == 0;
             boolean isServer = mayServe && random.nextInt(spread == Spread.EQUAL ? 2 : 4) == 0;
             servers.add(isServer);
-            SortedSet<Wish> own = new TreeSet<>();
+            SortedSet<SimulatedQuery> own = new TreeSet<>();
             if (isServer || spread == Spread.EQUAL || (spread == Spread.SHRINKING && i == 0)) {
-                collections.forEach(collection -> own.add(Wish.whole(collection)));
+                collections.forEach(collection -> own.add(SimulatedQuery.whole(collection)));
             } else if (spread == Spread.COMMON) {
                 own.addAll(common);
                 for (int more = random.nextInt(3); more > 0; more--) {
                     own.add(any(random, collections, tenants));
                 }
             } else {
-                shrink(random, wishes.get(parents.get(i)), tenants, own);
+                shrink(random, queries.get(parents.get(i)), tenants, own);
             }
-            wishes.add(own);
+            queries.add(own);
         }
         if (spread == Spread.SHRINKING) {
             for (int i = 1; i < count; i++) {
                 if (!parents.subList(1, count).contains(i)) {
-                    wantByKind(random, wishes.get(parents.get(i)), wishes.get(i));
+                    wantByKind(random, queries.get(parents.get(i)), queries.get(i));
                 }
             }
         }
-        return new Population(shape, parents, dials, servers, wishes, spread == Spread.SHRINKING);
+        return new Population(shape, parents, dials, servers, queries, spread == Spread.SHRINKING);
     }
 
     /**
@@ -89,12 +89,13 @@ public record Population(
      *
      * @param common further subscriptions of all peers
      */
-    public static Population ofShop(SplittableRandom random, int count, List<String> collections, List<Wish> common) {
+    public static Population ofShop(
+            SplittableRandom random, int count, List<String> collections, List<SimulatedQuery> common) {
         boolean isStar = random.nextInt(3) == 0;
         Spread spread = isStar ? Spread.SHRINKING : random.nextBoolean() ? Spread.EQUAL : Spread.COMMON;
         Population star = of(random, count, Topology.STAR, spread, collections, Rights.TENANTS);
-        collections.forEach(collection -> star.wishes.getFirst().add(Wish.whole(collection)));
-        star.wishes.forEach(wishes -> wishes.addAll(common));
+        collections.forEach(collection -> star.queries.getFirst().add(SimulatedQuery.whole(collection)));
+        star.queries.forEach(queries -> queries.addAll(common));
         List<List<Integer>> dials = IntStream.range(0, count)
                 .mapToObj(peer -> IntStream.range(0, peer)
                         .filter(other -> other == 0 || (!isStar && random.nextInt(3) > 0))
@@ -104,48 +105,52 @@ public record Population(
         List<Boolean> servers =
                 IntStream.range(0, count).mapToObj(peer -> peer == 0).toList();
         return new Population(
-                isStar ? Topology.STAR : Topology.RANDOM, star.parents, dials, servers, star.wishes, isStar);
+                isStar ? Topology.STAR : Topology.RANDOM, star.parents, dials, servers, star.queries, isStar);
     }
 
     /** Everybody has it in one form or another; here it is one. Empty now and then. */
-    private static SortedSet<Wish> common(SplittableRandom random, List<String> collections, int tenants) {
-        SortedSet<Wish> common = new TreeSet<>();
+    private static SortedSet<SimulatedQuery> common(SplittableRandom random, List<String> collections, int tenants) {
+        SortedSet<SimulatedQuery> common = new TreeSet<>();
         for (int i = random.nextInt(3); i > 0; i--) {
             common.add(any(random, collections, tenants));
         }
         return common;
     }
 
-    /** A wish out of what there is. */
-    public static Wish any(SplittableRandom random, List<String> collections, int tenants) {
+    /** A subscription out of what there is. */
+    public static SimulatedQuery any(SplittableRandom random, List<String> collections, int tenants) {
         String collection = collections.get(random.nextInt(collections.size()));
         Form form = STABLE.get(random.nextInt(STABLE.size()));
-        return form == Form.WHOLE ? Wish.whole(collection) : new Wish(collection, random.nextInt(tenants), form);
+        return form == Form.WHOLE
+                ? SimulatedQuery.whole(collection)
+                : new SimulatedQuery(collection, random.nextInt(tenants), form);
     }
 
-    /** Who has one supplier and supplies nobody may want by a condition that changes. */
-    private static void wantByKind(SplittableRandom random, SortedSet<Wish> parent, SortedSet<Wish> own) {
-        for (Wish wish : parent) {
-            if (wish.isWhole() && random.nextInt(3) == 0) {
-                own.removeIf(mine -> mine.collection().equals(wish.collection()));
-                own.add(new Wish(wish.collection(), random.nextInt(Wish.KINDS), Form.MUTABLE));
+    /** Who has one sender and supplies nobody may want by a condition that changes. */
+    private static void wantByKind(
+            SplittableRandom random, SortedSet<SimulatedQuery> parent, SortedSet<SimulatedQuery> own) {
+        for (SimulatedQuery query : parent) {
+            if (query.isWhole() && random.nextInt(3) == 0) {
+                own.removeIf(mine -> mine.collection().equals(query.collection()));
+                own.add(new SimulatedQuery(query.collection(), random.nextInt(SimulatedQuery.KINDS), Form.MUTABLE));
             }
         }
     }
 
-    private static void shrink(SplittableRandom random, SortedSet<Wish> parent, int tenants, SortedSet<Wish> own) {
-        for (Wish wish : parent) {
+    private static void shrink(
+            SplittableRandom random, SortedSet<SimulatedQuery> parent, int tenants, SortedSet<SimulatedQuery> own) {
+        for (SimulatedQuery query : parent) {
             int choice = random.nextInt(10);
             if (choice < 5) {
-                own.add(wish);
+                own.add(query);
             } else if (choice < 8) {
                 own.add(
-                        wish.isWhole()
-                                ? new Wish(
-                                        wish.collection(),
+                        query.isWhole()
+                                ? new SimulatedQuery(
+                                        query.collection(),
                                         random.nextInt(tenants),
                                         random.nextBoolean() ? Form.ID_PREFIX : Form.FIELD)
-                                : wish);
+                                : query);
             }
         }
     }

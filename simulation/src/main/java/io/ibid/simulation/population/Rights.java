@@ -26,11 +26,11 @@ public enum Rights {
     }
 
     public boolean mayRead(DocumentKey key) {
-        return this == UNRESTRICTED || read.indexOf('0' + Wish.tenantOf(key)) >= 0;
+        return this == UNRESTRICTED || read.indexOf('0' + SimulatedQuery.tenantOf(key)) >= 0;
     }
 
     public boolean mayWrite(DocumentKey key) {
-        return this == UNRESTRICTED || write.indexOf('0' + Wish.tenantOf(key)) >= 0;
+        return this == UNRESTRICTED || write.indexOf('0' + SimulatedQuery.tenantOf(key)) >= 0;
     }
 
     public Permissions permissions(List<String> collections) {

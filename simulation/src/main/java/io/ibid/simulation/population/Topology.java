@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** How the peers of a world are linked. Peer 0 is the middle of a star, the root of a tree and the first of a chain. */
+/** How the peers of a run are linked. Peer 0 is the middle of a star, the root of a tree and the first of a chain. */
 public enum Topology {
     /** Everybody with everybody. */
     FULL_MESH,

@@ -3,8 +3,8 @@ package io.ibid.simulation.scenario;
 import io.ibid.core.error.Ablation.Switch;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.Topology;
-import io.ibid.simulation.population.Wish;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -13,25 +13,25 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
- * Long first downloads in which a rule matters: they break off at a certain moment, or are shown as they come while something else must stay in order.
- * Peer 0 is a server, peer 1 downloads.
+ * Long first backfills in which a rule matters: they break off at a certain moment, or are shown as they come while something else must stay in order.
+ * Peer 0 is a server, peer 1 backfills.
  */
 final class BackfillScenarios {
     static final Set<Switch> RULES = Collections.unmodifiableSet(EnumSet.of(
             Switch.TAGCUT, Switch.NEEDLOST, Switch.SPLITBACKFILL, Switch.PROGLANE, Switch.PROGMULTI, Switch.DIRTYCUT));
 
     private static final String OTHER = "b";
-    private static final Wish ALL = Wish.whole(Stage.COLLECTION);
-    private static final Wish ALL_OTHERS = Wish.whole(OTHER);
-    private static final Wish SOME = new Wish(Stage.COLLECTION, 1, Wish.Form.MUTABLE);
+    private static final SimulatedQuery ALL = SimulatedQuery.whole(Stage.COLLECTION);
+    private static final SimulatedQuery ALL_OTHERS = SimulatedQuery.whole(OTHER);
+    private static final SimulatedQuery SOME = new SimulatedQuery(Stage.COLLECTION, 1, SimulatedQuery.Form.MUTABLE);
     private static final int LONG = 400;
 
     private BackfillScenarios() {}
 
     static Population population(Switch rule) {
-        SortedSet<Wish> both = new TreeSet<>(List.of(ALL, ALL_OTHERS));
-        SortedSet<Wish> one = new TreeSet<>(List.of(ALL));
-        SortedSet<Wish> some = new TreeSet<>(List.of(SOME, ALL_OTHERS));
+        SortedSet<SimulatedQuery> both = new TreeSet<>(List.of(ALL, ALL_OTHERS));
+        SortedSet<SimulatedQuery> one = new TreeSet<>(List.of(ALL));
+        SortedSet<SimulatedQuery> some = new TreeSet<>(List.of(SOME, ALL_OTHERS));
         return switch (rule) {
             case TAGCUT -> pair(both);
             case NEEDLOST -> pair(some);
@@ -56,18 +56,18 @@ final class BackfillScenarios {
         };
     }
 
-    private static Population pair(SortedSet<Wish> wishes) {
-        SortedSet<Wish> both = new TreeSet<>(List.of(ALL, ALL_OTHERS));
+    private static Population pair(SortedSet<SimulatedQuery> queries) {
+        SortedSet<SimulatedQuery> both = new TreeSet<>(List.of(ALL, ALL_OTHERS));
         return new Population(
                 Topology.CHAIN,
                 List.of(0, 0),
                 List.of(List.of(), List.of(0)),
                 List.of(true, false),
-                List.of(both, wishes),
+                List.of(both, queries),
                 false);
     }
 
-    /** The supplier has passed a document that a scope kept back; the scope opens while the download is broken off. */
+    /** The sender has passed a document that a scope kept back; the scope opens while the backfill is interrupted. */
     static void closedWhileBroken(Stage stage) {
         stage.start(0);
         stage.fill(0, OTHER, 1, 10);
@@ -128,7 +128,7 @@ final class BackfillScenarios {
     }
 
     /** Another server has an answer, and a later version of the question: the answer comes first, while the question is wanted in order. */
-    static void besideAnotherSupplier(Stage stage) {
+    static void besideAnotherSender(Stage stage) {
         stage.cut(0, 2);
         stage.cut(1, 2);
         stage.start(0, 1, 2);
@@ -143,7 +143,7 @@ final class BackfillScenarios {
         stage.run(10_000);
     }
 
-    /** Somebody shows the first half of a download, and gets a partner who wants the same. */
+    /** Somebody shows the first half of a backfill, and gets a remote peer who wants the same. */
     static void passedOnEarly(Stage stage) {
         stage.start(0);
         stage.put(0, "question");

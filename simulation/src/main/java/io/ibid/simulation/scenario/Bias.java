@@ -10,7 +10,7 @@ import io.ibid.simulation.workload.Traffic;
 import java.util.SplittableRandom;
 
 /**
- * Worlds in which a rule that is left out is soon missed: small, so that everything meets everything, and with much of what the rule is about.
+ * Runs in which a rule that is left out is soon missed: small, so that everything meets everything, and with much of what the rule is about.
  * Confined to one plan.
  */
 public final class Bias {
@@ -19,7 +19,7 @@ public final class Bias {
     private Topology shape = Topology.RANDOM;
     private Spread spread = Spread.EQUAL;
     private double faultsPerSecond;
-    private double wishesPerSecond = Traffic.NEVER;
+    private double subscriptionChangesPerSecond = Traffic.NEVER;
     private double scopesPerSecond = Traffic.NEVER;
     private int powerCutPercent;
     private int evictPercent;
@@ -38,12 +38,12 @@ public final class Bias {
     }
 
     /**
-     * The world of a seed in which certain rules matter.
+     * The run of a seed in which certain rules matter.
      *
      * @param rules those
      * @param ablation those to leave out
      */
-    public static WorldPlan plan(long seed, int peers, Ablation rules, Ablation ablation) {
+    public static RunPlan plan(long seed, int peers, Ablation rules, Ablation ablation) {
         for (Switch rule : rules.switches()) {
             Scenario schedule = Scenarios.of(rule);
             if (schedule != null) {
@@ -65,7 +65,7 @@ public final class Bias {
             }
             case NOTAG, NOSCOPE, ECHOLEAK -> scopesPerSecond = random.nextDouble(0.5, 3);
             case SPLITLANE -> {
-                wishesPerSecond = random.nextDouble(2, 6);
+                subscriptionChangesPerSecond = random.nextDouble(2, 6);
                 evictPercent = 0;
             }
             case NOLEASE -> {
@@ -88,12 +88,12 @@ public final class Bias {
                 textCharactersMax = 60_000;
             }
             default -> {
-                // What worlds do anyway is enough.
+                // What runs do anyway is enough.
             }
         }
     }
 
-    private WorldPlan plan(long seed, Ablation ablation) {
+    private RunPlan plan(long seed, Ablation ablation) {
         Traffic drawn = Traffic.draw(random, count);
         Traffic traffic = new Traffic(
                 drawn.collections(),
@@ -103,7 +103,7 @@ public final class Bias {
                 drawn.writesPerSecond(),
                 faultsPerSecond,
                 Traffic.NEVER,
-                wishesPerSecond,
+                subscriptionChangesPerSecond,
                 scopesPerSecond,
                 powerCutPercent,
                 evictPercent,
@@ -112,7 +112,7 @@ public final class Bias {
                 textCharactersMax);
         Population population = Population.of(random, count, shape, spread, traffic.collections(), traffic.tenants());
         Machine machine = Machine.draw(random);
-        return new WorldPlan(
+        return new RunPlan(
                 seed,
                 ablation,
                 population,

@@ -31,7 +31,7 @@ public final class LoginScenario implements Scenario {
     }
 
     /** The clocks agree, because each peer judges expiry by its own. */
-    public static WorldPlan plan(long seed) {
+    public static RunPlan plan(long seed) {
         return Scenarios.plan(seed, Ablation.NONE, Scenarios.family(), new LoginScenario(seed))
                 .with(Machine.quick(8 << 20, 1 << 20, 256 << 20));
     }

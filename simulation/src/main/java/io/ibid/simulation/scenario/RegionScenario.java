@@ -2,8 +2,8 @@ package io.ibid.simulation.scenario;
 
 import io.ibid.core.error.Ablation;
 import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.Topology;
-import io.ibid.simulation.population.Wish;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -30,8 +30,8 @@ public final class RegionScenario implements Scenario {
     }
 
     /** The oracles judge a regional server like a device, by its subscriptions. */
-    public static WorldPlan plan(long seed) {
-        SortedSet<Wish> all = new TreeSet<>(List.of(Wish.whole(Stage.COLLECTION)));
+    public static RunPlan plan(long seed) {
+        SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(Stage.COLLECTION)));
         List<Integer> parents = List.of(UPSTREAM, UPSTREAM, UPSTREAM, NORTH, NORTH, SOUTH);
         List<List<Integer>> dials = List.of(
                 List.of(), List.of(UPSTREAM), List.of(UPSTREAM), List.of(NORTH), List.of(NORTH), List.of(SOUTH));

@@ -11,14 +11,14 @@ public final class ResetScenarios {
 
     private ResetScenarios() {}
 
-    public static List<WorldPlan> plans(long seed) {
+    public static List<RunPlan> plans(long seed) {
         return List.of(
                 plan(seed, ResetScenarios::ahead),
                 plan(seed, ResetScenarios::old),
                 plan(seed, HostilePeer::foreignToken).without(HostilePeer.NUMBER));
     }
 
-    private static WorldPlan plan(long seed, Scenario schedule) {
+    private static RunPlan plan(long seed, Scenario schedule) {
         return Scenarios.plan(seed, Ablation.NONE, Scenarios.family(), schedule);
     }
 

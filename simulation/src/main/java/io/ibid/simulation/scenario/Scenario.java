@@ -1,6 +1,6 @@
 package io.ibid.simulation.scenario;
 
-/** What happens in a world, step by step, before all is mended and becomes calm. */
+/** What happens in a run, step by step, before all is fixed and becomes calm. */
 @FunctionalInterface
 public interface Scenario {
     void play(Stage stage);

@@ -7,8 +7,8 @@ import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.oracle.Violation;
 import io.ibid.simulation.population.Population;
+import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.Topology;
-import io.ibid.simulation.population.Wish;
 import io.ibid.simulation.workload.Traffic;
 import java.util.Collections;
 import java.util.List;
@@ -33,7 +33,7 @@ public final class Scenarios {
 
     private Scenarios() {}
 
-    /** The schedule for worlds without this rule; null where chance does. */
+    /** The schedule for runs without this rule; null where chance does. */
     public static @Nullable Scenario of(Switch rule) {
         return switch (rule) {
             case NOECHO -> stage -> zombie(stage, false);
@@ -54,7 +54,7 @@ public final class Scenarios {
             case NEEDLOST -> BackfillScenarios::brokenAfterNeed;
             case SPLITBACKFILL -> BackfillScenarios::besideManyChanges;
             case PROGLANE -> BackfillScenarios::aheadOfTheLiveLane;
-            case PROGMULTI -> BackfillScenarios::besideAnotherSupplier;
+            case PROGMULTI -> BackfillScenarios::besideAnotherSender;
             case DIRTYCUT -> BackfillScenarios::passedOnEarly;
             case NOLIMIT -> HostilePeer::endlessDocument;
             case BADDOT -> HostilePeer::unknownEvent;
@@ -75,7 +75,7 @@ public final class Scenarios {
             return friends();
         }
         boolean hasServer = rule != Switch.OLDTOKEN && rule != Switch.RECONCOUNT;
-        SortedSet<Wish> all = new TreeSet<>(List.of(Wish.whole(Stage.COLLECTION)));
+        SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(Stage.COLLECTION)));
         return new Population(
                 Topology.CHAIN,
                 List.of(0, 0, 1),
@@ -116,7 +116,7 @@ public final class Scenarios {
 
     /** The peers of {@link #seasons}: two small ones, and a server that both know. */
     public static Population family() {
-        SortedSet<Wish> all = new TreeSet<>(List.of(Wish.whole(Stage.COLLECTION)));
+        SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(Stage.COLLECTION)));
         return new Population(
                 Topology.FULL_MESH,
                 List.of(0, 0, 0),
@@ -164,9 +164,9 @@ public final class Scenarios {
         progress.accept("all updates are written; until everybody has them and is quiet");
     }
 
-    /** The world of a rule's schedule. */
-    public static WorldPlan plan(long seed, Ablation ablation, Switch rule, Scenario schedule) {
-        WorldPlan plan = plan(seed, ablation, population(rule), schedule);
+    /** The run of a rule's schedule. */
+    public static RunPlan plan(long seed, Ablation ablation, Switch rule, Scenario schedule) {
+        RunPlan plan = plan(seed, ablation, population(rule), schedule);
         return switch (rule) {
             case SAMEACK -> plan.with(plan.machine().withSlowDisks());
             case TAGCUT -> plan.with(plan.machine().slow(200_000));
@@ -179,10 +179,10 @@ public final class Scenarios {
         };
     }
 
-    /** A world in which this happens and nothing else. */
-    public static WorldPlan plan(long seed, Ablation ablation, Population population, Scenario schedule) {
+    /** A run in which this happens and nothing else. */
+    public static RunPlan plan(long seed, Ablation ablation, Population population, Scenario schedule) {
         SplittableRandom random = new SplittableRandom(seed * 31 + 17);
-        return new WorldPlan(
+        return new RunPlan(
                 seed,
                 ablation,
                 population,
@@ -191,7 +191,7 @@ public final class Scenarios {
                 Long.MAX_VALUE,
                 Collections.emptySortedSet(),
                 schedule,
-                WorldPlan.Kind.PLAIN,
+                RunPlan.Kind.PLAIN,
                 null);
     }
 
@@ -216,7 +216,7 @@ public final class Scenarios {
         }
         stage.start(2);
         if (isLinkLost) {
-            stage.await(() -> stage.owes(0, 1));
+            stage.await(() -> stage.hasRepairsFor(0, 1));
             stage.run(1_000);
             stage.stop(1);
             stage.heal(0, 1);
@@ -330,7 +330,7 @@ public final class Scenarios {
 
     /** Three who are linked with each other, and a fourth who only knows the second. */
     private static Population friends() {
-        SortedSet<Wish> all = new TreeSet<>(List.of(Wish.whole(Stage.COLLECTION)));
+        SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(Stage.COLLECTION)));
         return new Population(
                 Topology.RANDOM,
                 List.of(0, 0, 0, 1),

@@ -25,7 +25,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
 import io.ibid.simulation.oracle.Oracle;
 import io.ibid.simulation.oracle.Violation;
-import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.population.SimulatedQuery;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -35,7 +35,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** A world as a {@link Scenario} sees it: each thing is waited for before the next one happens. Nobody runs in the beginning. One thread. */
+/** A run as a {@link Scenario} sees it: each thing is waited for before the next one happens. Nobody runs in the beginning. One thread. */
 public final class Stage {
     /** The collection that everything happens in. */
     public static final String COLLECTION = "a";
@@ -100,7 +100,7 @@ public final class Stage {
         cluster.network().heal(SimulatedPeer.ADDRESS + a, SimulatedPeer.ADDRESS + b);
     }
 
-    /** Whatever connection there is breaks, with all that is under way. */
+    /** Whatever connection there is breaks, with all that is in flight. */
     void resetLink() {
         cluster.trace("network", "reset", "");
         cluster.network().resetOne();
@@ -124,13 +124,13 @@ public final class Stage {
 
     /** Returns permissions for all documents but this one, which the oracles then expect nobody to receive. */
     Permissions allBut(String id) {
-        oracle.claims().locked(key(id));
+        oracle.guarantees().locked(key(id));
         return SimulatedAuthority.allBut(key(id));
     }
 
     /** The peer logs in with permissions to write the document, but not to read it. */
     void forbid(int number, String id) {
-        oracle.claims().locked(key(id));
+        oracle.guarantees().locked(key(id));
         logIn(number, SimulatedAuthority.permit(COLLECTION, SimulatedAuthority.isNot(key(id)), "true"));
     }
 
@@ -207,21 +207,21 @@ public final class Stage {
         cluster.peers().get(number).restore(backup, isNoticed);
     }
 
-    void subscribe(int number, Wish wish) {
-        cluster.trace(SimulatedPeer.ADDRESS + number, "subscribe", wish);
-        oracle.claims().added(number, wish);
-        processOf(number).database().sync().subscriptions().add(wish.subscription());
+    void subscribe(int number, SimulatedQuery query) {
+        cluster.trace(SimulatedPeer.ADDRESS + number, "subscribe", query);
+        oracle.guarantees().added(number, query);
+        processOf(number).database().sync().subscriptions().add(query.subscription());
     }
 
-    void cancel(int number, Wish wish) {
-        cluster.trace(SimulatedPeer.ADDRESS + number, "cancel", wish);
-        oracle.claims().cancelled(number, wish);
-        processOf(number).database().sync().subscriptions().remove(wish.subscription());
+    void cancel(int number, SimulatedQuery query) {
+        cluster.trace(SimulatedPeer.ADDRESS + number, "cancel", query);
+        oracle.guarantees().cancelled(number, query);
+        processOf(number).database().sync().subscriptions().remove(query.subscription());
     }
 
     /** From now on the subscription must stay in order, whatever else the peer takes to be incomplete. */
-    void requireOrder(int number, Wish wish) {
-        oracle.claims().completed(number, wish);
+    void requireOrder(int number, SimulatedQuery query) {
+        oracle.guarantees().completed(number, query);
     }
 
     /** Somebody who breaks the protocol, in the place of a peer that never comes. */
@@ -240,7 +240,7 @@ public final class Stage {
         cluster.time().runUntil(cluster.time().nowUs() + random.nextLong(ms * 1_000));
     }
 
-    /** Goes on as soon as it is so, or after a minute: where a rule is left out it may never be. */
+    /** Continues as soon as it is so, or after a minute: where a rule is left out it may never be. */
     void await(BooleanSupplier isSo) {
         long endUs = cluster.time().nowUs() + PATIENCE_MS * 1_000;
         while (!isSo.getAsBoolean() && cluster.time().nowUs() < endUs) {
@@ -258,7 +258,7 @@ public final class Stage {
 
     /** So long that deletions until now may be forgotten. Nobody should run: nothing happens for longer than it takes to tell. */
     void passDays(int days) {
-        oracle.claims().outlived();
+        oracle.guarantees().outlived();
         run(days * DAY_MS);
     }
 
@@ -350,7 +350,7 @@ public final class Stage {
         write(number, t -> {
             Value.Struct document = Value.Struct.builder()
                     .put("_id", key(id).id().value())
-                    .put(Wish.KIND_FIELD, Value.of(kind))
+                    .put(SimulatedQuery.KIND_FIELD, Value.of(kind))
                     .build();
             t.insert(COLLECTION, document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
         });
@@ -390,16 +390,16 @@ public final class Stage {
         return new DocumentKey(COLLECTION, DocumentId.of(Value.of("t0-" + id)));
     }
 
-    /** Whether the supplier has noted that the receiver is behind on something. */
-    boolean owes(int supplier, int receiver) {
+    /** Whether the sender has noted that the receiver is behind on something. */
+    boolean hasRepairsFor(int sender, int receiver) {
         StoreId store = processOf(receiver).database().store().storeId();
-        return !processOf(supplier).database().store().written().owed(store, 1).isEmpty();
+        return !processOf(sender).database().store().written().repairs(store, 1).isEmpty();
     }
 
-    /** Whether the partner has acknowledged everything that the peer has published. */
-    boolean isCaughtUp(int partner, int number) {
+    /** Whether the remote peer has acknowledged everything that the peer has published. */
+    boolean isCaughtUp(int remote, int number) {
         try (Published state = processOf(number).database().published()) {
-            return ClusterOracle.acknowledged(processOf(number), cluster.peers().get(partner)) == state.commitId();
+            return ClusterOracle.acknowledged(processOf(number), cluster.peers().get(remote)) == state.commitId();
         }
     }
 

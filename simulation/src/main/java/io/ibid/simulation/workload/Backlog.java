@@ -11,7 +11,7 @@ import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork.Connection;
 import io.ibid.simulation.oracle.Violation;
-import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.population.SimulatedQuery;
 import java.util.HexFormat;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -28,8 +28,8 @@ import java.util.stream.IntStream;
  */
 public final class Backlog {
 
-    /** All peers have it from the start, in the worlds that end with a backlog. */
-    public static final Wish SUBSCRIPTION = Wish.whole("backlog");
+    /** All peers have it from the start, in the runs that end with a backlog. */
+    public static final SimulatedQuery SUBSCRIPTION = SimulatedQuery.whole("backlog");
 
     private static final int BYTES = 64_000;
     private static final int CONNECTION_BYTES = BYTES / 8;
@@ -59,7 +59,7 @@ public final class Backlog {
         this.random = random;
         this.shape = Shape.values()[random.nextInt(Shape.values().length)];
         this.keys = IntStream.range(0, shape == Shape.ONE_DOCUMENT ? 1 : DOCUMENTS)
-                .mapToObj(number -> new DocumentKey(SUBSCRIPTION.collection(), Wish.id(0, number)))
+                .mapToObj(number -> new DocumentKey(SUBSCRIPTION.collection(), SimulatedQuery.id(0, number)))
                 .toList();
     }
 

@@ -12,7 +12,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.Claims;
+import io.ibid.simulation.oracle.Guarantees;
 import io.ibid.simulation.oracle.Oracle;
 import io.ibid.simulation.oracle.ShopOracle;
 import io.ibid.simulation.oracle.Violation;
@@ -57,7 +57,7 @@ public final class ShopDay {
 
     private final Cluster cluster;
     private final Workload workload;
-    private final Claims claims;
+    private final Guarantees guarantees;
     private final ShopOracle oracle;
     private final SplittableRandom random;
     private final List<String> collections = new ArrayList<>();
@@ -72,12 +72,12 @@ public final class ShopDay {
             Cluster cluster,
             Traffic traffic,
             Workload workload,
-            Claims claims,
+            Guarantees guarantees,
             ShopOracle oracle,
             SplittableRandom random) {
         this.cluster = cluster;
         this.workload = workload;
-        this.claims = claims;
+        this.guarantees = guarantees;
         this.oracle = oracle;
         this.random = random;
         collections.addAll(traffic.collections());
@@ -116,7 +116,7 @@ public final class ShopDay {
             return;
         }
         Database database = process.database();
-        User user = claims.user(peer.number());
+        User user = guarantees.user(peer.number());
         if (peer == server()) {
             if (action == Action.REVOKE) {
                 String name = pick(USERS);
@@ -220,7 +220,7 @@ public final class ShopDay {
                 cluster.trace(device.address(), "photo", id + ", " + bytes.length + " bytes");
                 photos.add(id);
                 Value token = AttachmentToken.of(id, bytes.length, Value.Struct.EMPTY);
-                Rights rights = claims.user(device.number()).rights();
+                Rights rights = guarantees.user(device.number()).rights();
                 cluster.write(
                         device,
                         transaction -> workload.attach(device.number(), rights, transaction, token),
@@ -242,7 +242,7 @@ public final class ShopDay {
 
     /** The faults have ended: every device gets a lasting login for its last user. */
     public void renewAll() {
-        devices().forEach(device -> logIn(device, claims.user(device.number()), false));
+        devices().forEach(device -> logIn(device, guarantees.user(device.number()), false));
     }
 
     /** What the present users have written and may write must reach the server, whatever other users have left. */

@@ -5,9 +5,9 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.SimulatedPeer;
-import io.ibid.simulation.oracle.Claims;
+import io.ibid.simulation.oracle.Guarantees;
 import io.ibid.simulation.population.Population;
-import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.population.SimulatedQuery;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
@@ -20,57 +20,57 @@ public final class SubscriptionChanges {
     private final SplittableRandom random;
     private final Population population;
     private final Traffic traffic;
-    private final Claims claims;
+    private final Guarantees guarantees;
 
     public SubscriptionChanges(
-            Cluster cluster, Population population, Traffic traffic, Claims claims, SplittableRandom random) {
+            Cluster cluster, Population population, Traffic traffic, Guarantees guarantees, SplittableRandom random) {
         this.cluster = cluster;
         this.random = random;
         this.population = population;
         this.traffic = traffic;
-        this.claims = claims;
+        this.guarantees = guarantees;
     }
 
     /** Some peer that is no server wants something more or less. */
-    public void changeWish() {
-        changeWish(any());
+    public void changeSubscription() {
+        changeSubscription(any());
     }
 
-    public void changeWish(SimulatedPeer peer) {
+    public void changeSubscription(SimulatedPeer peer) {
         int number = peer.number();
         if (population.servers().get(number)) {
             return;
         }
-        Wish wish = Population.any(random, traffic.collections(), traffic.tenants());
-        if (claims.wished(number).contains(wish)) {
-            if (!isReliedOn(number, wish)) {
-                claims.cancelled(number, wish);
-                cluster.trace(peer.address(), "cancel", wish);
+        SimulatedQuery query = Population.any(random, traffic.collections(), traffic.tenants());
+        if (guarantees.subscribed(number).contains(query)) {
+            if (!isReliedOn(number, query)) {
+                guarantees.cancelled(number, query);
+                cluster.trace(peer.address(), "cancel", query);
                 SimulatedPeer.Process process = peer.process();
                 if (process != null) {
-                    subscriptions(process).remove(wish.subscription());
+                    subscriptions(process).remove(query.subscription());
                 }
             }
-        } else if (isAllowed(number, wish)) {
-            claims.added(number, wish);
-            cluster.trace(peer.address(), "subscribe", wish);
+        } else if (isAllowed(number, query)) {
+            guarantees.added(number, query);
+            cluster.trace(peer.address(), "subscribe", query);
             SimulatedPeer.Process process = peer.process();
             if (process != null) {
-                subscriptions(process).add(wish.subscription());
+                subscriptions(process).add(query.subscription());
             }
         }
     }
 
     /** Where interests shrink from the root, what was wanted from the beginning is wanted for ever. */
-    private boolean isReliedOn(int peer, Wish wish) {
-        return population.isShrinking() && population.wishes().get(peer).contains(wish);
+    private boolean isReliedOn(int peer, SimulatedQuery query) {
+        return population.isShrinking() && population.queries().get(peer).contains(query);
     }
 
-    private boolean isAllowed(int peer, Wish wish) {
+    private boolean isAllowed(int peer, SimulatedQuery query) {
         return !population.isShrinking()
                 || peer == 0
-                || population.wishes().get(population.parents().get(peer)).stream()
-                        .anyMatch(above -> above.covers(wish));
+                || population.queries().get(population.parents().get(peer)).stream()
+                        .anyMatch(above -> above.covers(query));
     }
 
     /** Some peer restricts to whom it sends a collection, or lifts that. */
@@ -84,13 +84,13 @@ public final class SubscriptionChanges {
         SyncScope[] scopes = SyncScope.values();
         SyncScope scope = random.nextBoolean() ? SyncScope.ALL_PEERS : scopes[random.nextInt(scopes.length)];
         TreeMap<String, SyncScope> changed =
-                new TreeMap<>(claims.scopes(peer.number()).byCollection());
+                new TreeMap<>(guarantees.scopes(peer.number()).byCollection());
         changed.put(collection, scope);
         cluster.trace(peer.address(), "scope", collection + " " + scope.text());
         cluster.restrict(peer, new SyncScopes(changed));
     }
 
-    /** In most worlds, and in every shop, all is open again in the end. */
+    /** In most runs, and in every shop, all is open again in the end. */
     public void openScopes(boolean isShop) {
         if (isShop || random.nextInt(5) > 0) {
             cluster.peers().forEach(peer -> cluster.restrict(peer, new SyncScopes(new TreeMap<>())));

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * What happens in a world: how much is written, changed and broken. All rates are of all peers together. Immutable.
+ * What happens in a run: how much is written, changed and broken. All rates are of all peers together. Immutable.
  *
  * @param tenants to how many the documents of a collection belong
  * @param documentsPerTenant in each collection
- * @param busyMs how long it goes on, before everything is mended and must become quiet and equal
+ * @param busyMs how long it continues, before everything is fixed and must become quiet and equal
  * @param indexingsPerSecond indexes created and dropped
- * @param wishesPerSecond subscriptions added and cancelled
+ * @param subscriptionChangesPerSecond subscriptions added and cancelled
  * @param scopesPerSecond sync scopes changed
  * @param watchPercent of the processes have an observer
  */
@@ -23,7 +23,7 @@ public record Traffic(
         double writesPerSecond,
         double faultsPerSecond,
         double indexingsPerSecond,
-        double wishesPerSecond,
+        double subscriptionChangesPerSecond,
         double scopesPerSecond,
         int powerCutPercent,
         int evictPercent,

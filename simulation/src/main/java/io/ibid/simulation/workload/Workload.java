@@ -12,7 +12,7 @@ import io.ibid.simulation.oracle.LeakOracle;
 import io.ibid.simulation.oracle.Oracle;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.Rights;
-import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.population.SimulatedQuery;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
@@ -47,7 +47,8 @@ public final class Workload {
 
     /** Where interests shrink, somebody who wants nothing writes nothing. */
     public boolean mayWrite(int peer) {
-        return !population.isShrinking() || !oracle.claims().wished(peer).isEmpty();
+        return !population.isShrinking()
+                || !oracle.guarantees().subscribed(peer).isEmpty();
     }
 
     /** The statements of one random transaction. */
@@ -77,7 +78,7 @@ public final class Workload {
         String collection = anyKey().collection();
         for (int tenant = 0; tenant < traffic.tenants(); tenant++) {
             for (int number = 0; number < traffic.documentsPerTenant(); number++) {
-                transaction.evict(collection, Wish.id(tenant, number));
+                transaction.evict(collection, SimulatedQuery.id(tenant, number));
             }
         }
     }
@@ -109,7 +110,7 @@ public final class Workload {
             }
         }
         if (random.nextInt(4) == 0) {
-            modifications.add(new Modification.Set(Path.of(Wish.KIND_FIELD), kind()));
+            modifications.add(new Modification.Set(Path.of(SimulatedQuery.KIND_FIELD), kind()));
         }
         switch (random.nextInt(16)) {
             case 0, 1 -> modifications.add(new Modification.Restart(COUNTER, random.nextInt(10)));
@@ -134,7 +135,7 @@ public final class Workload {
     }
 
     private Value kind() {
-        return Value.of(random.nextInt(Wish.KINDS));
+        return Value.of(random.nextInt(SimulatedQuery.KINDS));
     }
 
     private Value.Struct map() {
@@ -145,8 +146,8 @@ public final class Workload {
     private Value.Struct seed(DocumentKey key) {
         return Value.Struct.builder()
                 .put("_id", key.id().value())
-                .put(Wish.TENANT_FIELD, Value.of(Wish.tenantOf(key)))
-                .put(Wish.KIND_FIELD, kind())
+                .put(SimulatedQuery.TENANT_FIELD, Value.of(SimulatedQuery.tenantOf(key)))
+                .put(SimulatedQuery.KIND_FIELD, kind())
                 .put("x", Value.of(random.nextInt(2)))
                 .put("m", Value.Struct.builder().put("z", Value.of(0)).build())
                 .build();
@@ -155,8 +156,8 @@ public final class Workload {
     private Value.Struct document(DocumentKey key) {
         return Value.Struct.builder()
                 .put("_id", key.id().value())
-                .put(Wish.TENANT_FIELD, Value.of(Wish.tenantOf(key)))
-                .put(Wish.KIND_FIELD, kind())
+                .put(SimulatedQuery.TENANT_FIELD, Value.of(SimulatedQuery.tenantOf(key)))
+                .put(SimulatedQuery.KIND_FIELD, kind())
                 .put("x", value())
                 .put("w", value())
                 .build();
@@ -175,30 +176,30 @@ public final class Workload {
         DocumentKey key = key(peer);
         return rights.mayWrite(key) || random.nextInt(8) == 0
                 ? key
-                : new DocumentKey(key.collection(), Wish.id(0, random.nextInt(traffic.documentsPerTenant())));
+                : new DocumentKey(key.collection(), SimulatedQuery.id(0, random.nextInt(traffic.documentsPerTenant())));
     }
 
     /** Mostly what the peer wants itself; where the others rely on it, only that. */
     private DocumentKey key(int peer) {
-        SortedSet<Wish> wishes = new TreeSet<>(oracle.claims().wished(peer));
-        wishes.remove(Backlog.SUBSCRIPTION);
+        SortedSet<SimulatedQuery> queries = new TreeSet<>(oracle.guarantees().subscribed(peer));
+        queries.remove(Backlog.SUBSCRIPTION);
         boolean isOwn = population.isShrinking() || random.nextInt(5) > 0;
         DocumentKey key = anyKey();
-        while (isOwn && !wishes.isEmpty() && !isWished(wishes, key)) {
+        while (isOwn && !queries.isEmpty() && !isSubscribed(queries, key)) {
             key = anyKey();
         }
         return key;
     }
 
-    private static boolean isWished(SortedSet<Wish> wishes, DocumentKey key) {
-        return wishes.stream()
-                .anyMatch(wish -> wish.covers(key)
-                        || (wish.isMutable() && wish.collection().equals(key.collection())));
+    private static boolean isSubscribed(SortedSet<SimulatedQuery> queries, DocumentKey key) {
+        return queries.stream()
+                .anyMatch(query -> query.covers(key)
+                        || (query.isMutable() && query.collection().equals(key.collection())));
     }
 
     DocumentKey anyKey() {
         return new DocumentKey(
                 traffic.collections().get(random.nextInt(traffic.collections().size())),
-                Wish.id(random.nextInt(traffic.tenants()), random.nextInt(traffic.documentsPerTenant())));
+                SimulatedQuery.id(random.nextInt(traffic.tenants()), random.nextInt(traffic.documentsPerTenant())));
     }
 }

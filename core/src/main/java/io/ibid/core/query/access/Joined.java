@@ -15,11 +15,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One JOIN of a SELECT. Immutable.
  *
- * @param outer whether rows of the terms before that find no partner go on alone
+ * @param outer whether rows of the terms before that find no partner continue alone
  * @param access how the rows of its term are found while one of the terms before is at hand
  * @param gate what the condition says of the rows before alone, of an outer join; null: nothing
  * @param on the condition as written, bound
- * @param after what WHERE says of the joined rows, of an outer join, because a row that goes on alone has to meet it too; null: nothing
+ * @param after what WHERE says of the joined rows, of an outer join, because a row that continues alone has to meet it too; null: nothing
  * @param advised whether the statement is not run but helped, so that an index may be missing
  * @param text of the statement, for messages
  */

@@ -5,7 +5,7 @@ import io.ibid.core.value.Value;
 /**
  * What one operator of a plan has done in one execution.
  *
- * @param in rows that came in, and {@code out}: that went on
+ * @param in rows that came in, and {@code out}: that continued
  * @param computingNs time spent computing, that of the operators below not included; 0: nobody took it
  * @param storeNs time spent in the store
  */

@@ -13,7 +13,7 @@ final class Tally {
 
     private final AtomicLongArray numbers = new AtomicLongArray(3);
 
-    /** A row went on. */
+    /** A row continued. */
     void row() {
         add(ROWS, 1);
     }

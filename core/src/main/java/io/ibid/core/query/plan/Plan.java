@@ -94,7 +94,7 @@ public sealed interface Plan {
      * For each row of the input the rows that the inner plan gives while that row is at hand.
      *
      * @param index the number of the FROM term that the inner plan reads
-     * @param outer whether an input row without any goes on alone
+     * @param outer whether an input row without any continues alone
      * @param gate a condition on the input row without which there are none; null: none
      * @param on the condition as written
      */

@@ -162,7 +162,7 @@ public sealed interface Command {
         /** {@code path -> default()}. */
         record Default(int at, List<String> names) implements Assignment {}
 
-        /** {@code path -> (...)}; the operations' paths go on from this one. */
+        /** {@code path -> (...)}; the operations' paths continue from this one. */
         record Nested(int at, List<String> names, List<Assignment> operations) implements Assignment {}
     }
 

@@ -298,7 +298,7 @@ public final class Printer {
         out.append(')');
     }
 
-    /** Writes what navigation starts from; a path that goes on behind parentheses would become a longer path without them. */
+    /** Writes what navigation starts from; a path that continues behind parentheses would become a longer path without them. */
     private void base(Expression base) {
         switch (base) {
             case Expression.Names names -> parenthesised(names);

@@ -80,7 +80,7 @@ final class TokenReader {
     }
 
     /**
-     * Whether a value begins that many places ahead, and nothing that goes on with a field before it, as a minus or a bracket would. Names and
+     * Whether a value begins that many places ahead, and nothing that continues with a field before it, as a minus or a bracket would. Names and
      * parameters count.
      */
     boolean isValue(int ahead) {

@@ -7,7 +7,7 @@ import io.ibid.core.threshold.QueryThreshold;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Walks forwards from page to page, and reads those that nobody knows yet. Confined to one thread. */
+/** Scans forwards from page to page, and reads those that nobody knows yet. Confined to one thread. */
 final class CachedCursor implements Cursor {
     /** Who looks at a few entries only should not wait for a whole page: the first are small. */
     private static final int FIRST_ENTRIES = 8;

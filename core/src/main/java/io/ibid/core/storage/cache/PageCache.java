@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * The pages of the newest state, and how they follow the writes. Thread-safe.
  *
  * <p>Each write makes a new version. What a reader found in an older one is still true when nothing was written there since, and the last few
- * keys are remembered to tell. While a write is under way nobody can know which state a new snapshot shows, so there is no version then.
+ * keys are remembered to tell. While a write is in flight nobody can know which state a new snapshot shows, so there is no version then.
  *
  * <p>Without locks: the writer takes the state away, changes what it alone may change, and puts the next state there. Readers replace a state by
  * one that knows more; when it is another one meanwhile, their page is forgotten, and whatever they saw of the writer's work with it.
@@ -22,7 +22,7 @@ final class PageCache {
     /** While there is room, one lookup in so many reads the whole page around what it looked for. */
     private static final int LOOKUPS_PER_PAGE = 4;
 
-    /** When the cache is full, one page in so many gets in. Walks over more than it holds would else replace all of it for nothing. */
+    /** When the cache is full, one page in so many gets in. Scans more than it holds would else replace all of it for nothing. */
     private static final int PAGES_PER_EXCHANGE = 32;
 
     /** Full is what lacks less than this part of its size. */
@@ -79,7 +79,7 @@ final class PageCache {
         memory.set(after.bytes());
     }
 
-    /** Whether a page that a walk reads anyway should be kept. */
+    /** Whether a page that a scan reads anyway should be kept. */
     boolean takesPage() {
         return hasRoom() || ++wishes % PAGES_PER_EXCHANGE == 0;
     }

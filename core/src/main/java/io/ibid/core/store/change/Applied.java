@@ -29,5 +29,5 @@ public record Applied(
         SortedSet<String> collections,
         boolean evicts,
         List<DocumentKey> behindReleasedCopy,
-        List<DocumentKey> echoes,
+        List<DocumentKey> repairs,
         List<AttachmentId> newReferences) {}

@@ -65,7 +65,7 @@ public final class Apply {
     private final RetainedWriter retained;
     private final PurgeRecords purgeRecords;
     private final List<Touch> touched = new ArrayList<>();
-    private final List<DocumentKey> echoes = new ArrayList<>();
+    private final List<DocumentKey> repairs = new ArrayList<>();
     private final List<DocumentKey> behindReleasedCopy = new ArrayList<>();
     private boolean evicts;
     private boolean hasWarned;
@@ -136,7 +136,7 @@ public final class Apply {
                 tables.collections(),
                 evicts,
                 behindReleasedCopy,
-                echoes,
+                repairs,
                 tables.newReferences());
     }
 
@@ -314,23 +314,23 @@ public final class Apply {
             IncomingUnit.@Nullable Staged signed) {}
 
     private void unit(Change.Unit unit) {
-        int supplier = base.names().stores.number(unit.unit().supplier());
+        int sender = base.names().stores.number(unit.unit().sender());
         boolean sameState = unit.version() == base.version();
         try (IncomingUnit.Deltas deltas = unit.unit().open()) {
             int position = 0;
             for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
                 if (!unit.accepted().get(position)) {
                     if (unit.behind().get(position)) {
-                        owe(staged.key());
+                        addRepair(staged.key());
                     }
                 } else if (!unit.repeated().contains(position)) {
                     boolean absent = sameState && unit.absent().get(position);
                     PlainDocument plain = staged.plain();
                     if (absent && plain != null && !hasPast(staged.key())) {
-                        insert(staged.key(), plain, supplier, signedVersion(staged, plain.vv()));
+                        insert(staged.key(), plain, sender, signedVersion(staged, plain.vv()));
                     } else {
                         Held held = absent ? absent(staged.key()) : load(staged.key());
-                        write(staged.key(), merge(held, staged, supplier));
+                        write(staged.key(), merge(held, staged, sender));
                     }
                 }
             }
@@ -339,7 +339,7 @@ public final class Apply {
                 Held held = load(key);
                 for (int link : chain) {
                     if (unit.accepted().get(link)) {
-                        held = merge(held, deltas.again(link), supplier);
+                        held = merge(held, deltas.again(link), sender);
                     }
                 }
                 write(key, held);
@@ -348,7 +348,7 @@ public final class Apply {
         if (staleCopies > 0) {
             log.info(
                     "store {} sent {} stale copies of documents whose tombstones were purged; the deletions stand and are sent to it (stale_peer_policy)",
-                    unit.unit().supplier(),
+                    unit.unit().sender(),
                     staleCopies);
         }
     }
@@ -359,7 +359,7 @@ public final class Apply {
     }
 
     /** Stores a document of which nothing is known here, without a merge. */
-    private void insert(DocumentKey key, PlainDocument document, int supplier, @Nullable SignedVersion signed) {
+    private void insert(DocumentKey key, PlainDocument document, int sender, @Nullable SignedVersion signed) {
         tables.write(
                 tables.collection(key.collection()),
                 key,
@@ -367,20 +367,20 @@ public final class Apply {
                 writer.encode(document),
                 null,
                 document::vv,
-                new ChangeValue(false, supplier, false, 0, signed));
+                new ChangeValue(false, sender, false, 0, signed));
         relieve();
-        touch(key, supplier);
+        touch(key, sender);
     }
 
-    /** The supplier is behind on the document. */
-    private void owe(DocumentKey key) {
-        StoreId supplier = ((Change.Unit) change).unit().supplier();
+    /** The sender is behind on the document. */
+    private void addRepair(DocumentKey key) {
+        StoreId sender = ((Change.Unit) change).unit().sender();
         batch.put(
-                Keys.echo(supplier, tables.collection(key.collection()), key.id()),
+                Keys.repair(sender, tables.collection(key.collection()), key.id()),
                 new ByteWriter(10).varint(commit).toByteArray());
         relieve();
-        if (!StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(echoes.size())) {
-            echoes.add(key);
+        if (!StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(repairs.size())) {
+            repairs.add(key);
         }
     }
 
@@ -399,7 +399,7 @@ public final class Apply {
         return new Held(null, document, false, 0, null);
     }
 
-    private Held merge(Held held, IncomingUnit.Staged staged, int supplier) {
+    private Held merge(Held held, IncomingUnit.Staged staged, int sender) {
         Document document = held.document();
         Delta delta = staged.delta();
         if (!document.applicable(delta, base.ablation())) {
@@ -412,17 +412,17 @@ public final class Apply {
             staleCopies++;
         }
         if (outcome.receiverKnewMore() || deletion != null) {
-            owe(staged.key());
+            addRepair(staged.key());
         }
         if (outcome.equivocations() > 0 && !hasWarned) {
             hasWarned = true;
             log.warn(
                     "store {} has different values than this store for the same write to document {} in {}: one copy is forged or corrupt",
-                    base.names().stores.name(supplier),
+                    base.names().stores.name(sender),
                     staged.key().id(),
                     staged.key().collection());
         }
-        int origin = document.vv().equals(delta.vv()) ? supplier : 0;
+        int origin = document.vv().equals(delta.vv()) ? sender : 0;
         if (origin == 0 && !outcome.changed() && deletion == null && held.record() != null) {
             // Only a signature is new, so the origin still has the whole document.
             origin = held.changed()

@@ -63,12 +63,12 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * A unit of another store, all floors checked. Without a delta that is accepted it makes no commit, and only notes what the supplier is
+     * A unit of another store, all floors checked. Without a delta that is accepted it makes no commit, and only notes what the sender is
      * behind on.
      *
      * @param accepted the positions of the deltas to merge, in the order of {@link IncomingUnit#open}
      * @param repeated the deltas of documents that have more than one
-     * @param behind positions of deltas that bring nothing, of documents of which more is known here than the supplier has shown
+     * @param behind positions of deltas that bring nothing, of documents of which more is known here than the sender has shown
      * @param absent the accepted positions whose document was not here when it was decided; good only on the state {@code version}
      * @param version the state that was decided on
      * @param late how many documents lacked something until now that what is shown depends on
@@ -118,7 +118,7 @@ public sealed interface Change extends Proposal {
      * Forgets what nobody needs any more. Makes no commit: no reader sees a difference.
      *
      * @param tombstones each with the stub that it leaves
-     * @param evictions documents whose eviction every partner was told of
+     * @param evictions documents whose eviction every remote peer was told of
      * @param copies documents whose stub drops its copy
      * @param sidePuts the removals of expired purge records
      * @param chainFrom the first commit whose part of the chain is kept
@@ -169,7 +169,7 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * The store goes on as another one, and so under another actor: somebody knows a history under its id that it does not know itself.
+     * The store continues as another one, and so under another actor: somebody knows a history under its id that it does not know itself.
      * Of this node alone. Makes no commit.
      */
     record Renewal(long hlc, StoreId storeId) implements Change {

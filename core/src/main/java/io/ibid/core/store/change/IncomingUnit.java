@@ -13,14 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A unit as a session has staged it, up to its CUT: deltas that are applied all together or not at all. Read by the holder of the
- * write lock, while the session leaves it alone; it is walked more than once and never held in memory as a whole.
+ * write lock, while the session leaves it alone; it is scanned more than once and never held in memory as a whole.
  */
 public interface IncomingUnit {
 
     /** The store that sent it. */
-    StoreId supplier();
+    StoreId sender();
 
-    /** A new walk over the deltas: always the same ones, in the order of their arrival. One document may have several. */
+    /** A new scan the deltas: always the same ones, in the order of their arrival. One document may have several. */
     Deltas open();
 
     /** What this store wants to have. */
@@ -29,7 +29,7 @@ public interface IncomingUnit {
     }
 
     /**
-     * Whether the document was evicted here after the last FORGET that the supplier had seen at the CUT: its delta must then build on
+     * Whether the document was evicted here after the last FORGET that the sender had seen at the CUT: its delta must then build on
      * what is really here, not on deltas staged before.
      */
     default boolean isForgottenUnseen(DocumentKey key) {
@@ -39,21 +39,21 @@ public interface IncomingUnit {
     /** Written in the batch of the unit: its resume token. Not written when the unit changes no document. */
     List<SidePut> sidePuts();
 
-    /** One walk. */
+    /** One scan. */
     interface Deltas extends AutoCloseable {
 
         /** The next delta, or null after the last one. */
         @Nullable
         Staged next();
 
-        /** One that this walk has given already; positions count from 0. */
+        /** One that this scan has given already; positions count from 0. */
         Staged again(int position);
 
         @Override
         void close();
     }
 
-    /** One delta for one document. Confined to the thread of its walk. */
+    /** One delta for one document. Confined to the thread of its scan. */
     final class Staged {
         private final DocumentKey key;
         private final @Nullable PlainDocument plain;

@@ -117,7 +117,7 @@ public final class Parts {
     }
 
     /**
-     * Brings a storage that was just opened to where no change is under way.
+     * Brings a storage that was just opened to where no change is in flight.
      *
      * @throws IbidException {@code store/corrupt} when parts of a change that has happened are missing or damaged
      */

@@ -31,7 +31,7 @@ public interface Reception {
         }
     };
 
-    /** Whether the supplier may change the document. Asked about all of them. */
+    /** Whether the sender may change the document. Asked about all of them. */
     default boolean admits(DocumentKey key) {
         return true;
     }
@@ -56,7 +56,7 @@ public interface Reception {
         return false;
     }
 
-    /** Whether the supplier may learn which version of the document is here. Only asked where it may not change the document. */
+    /** Whether the sender may learn which version of the document is here. Only asked where it may not change the document. */
     default boolean mayReveal(DocumentKey key) {
         return true;
     }

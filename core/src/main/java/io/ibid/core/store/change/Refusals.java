@@ -18,7 +18,7 @@ public final class Refusals {
         CLOCK("its timestamp is too far ahead of the local clock"),
         PERMISSION("the remote peer may not write it"),
         BOUNDS("the merged document would have too many writers or separate writes"),
-        /** Nothing is wrong with that: who cancels a subscription still gets what is under way. */
+        /** Nothing is wrong with that: who cancels a subscription still gets what is in flight. */
         SUBSCRIPTION("no subscription selects it");
 
         private final String text;

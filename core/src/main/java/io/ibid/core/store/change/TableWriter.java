@@ -225,7 +225,7 @@ final class TableWriter {
         put(collection, id, base.eviction(collection, id), new Eviction(0, stub));
     }
 
-    /** Every supplier was told of an eviction. */
+    /** Every sender was told of an eviction. */
     void forgetEviction(int collection, DocumentKey key) {
         DocumentId id = key.id();
         Eviction before = base.eviction(collection, id);
@@ -282,7 +282,7 @@ final class TableWriter {
         batch.put(Keys.meta(Keys.INHERITED), Metadata.number(base.head().commit()));
         batch.put(Keys.meta(Keys.IDENTITY), identity.encode());
         evictions -= Stubs.clear(base.snapshot(), batch);
-        // Until now partners have left out what they knew from the history that is lost.
+        // Until now remote peers have left out what they knew from the history that is lost.
         try (Cursor tokens = base.snapshot().scan(new byte[] {Keys.TOKENS}, new byte[] {Keys.TOKENS + 1}, false)) {
             while (tokens.next()) {
                 batch.remove(tokens.key());

@@ -24,7 +24,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks every table of a store and names what does not fit: entries that cannot be read, and tables that do not agree with each
+ * Scans every table of a store and names what does not fit: entries that cannot be read, and tables that do not agree with each
  * other. Reads each entry about twice and keeps nothing in memory but what it found.
  *
  * <p>It cannot know what a value should be: bytes that changed and still make sense are for the storage's own checksums to find.
@@ -112,9 +112,9 @@ public final class Check {
         ChainCheck chain = new ChainCheck(this, image);
         table(Keys.CHAIN, "chain", chain::entry);
         chain.finish();
-        PartnerCheck partners = new PartnerCheck(this, image);
-        table(Keys.TOKENS, "tokens", partners::token);
-        table(Keys.ACKNOWLEDGEMENTS, "acknowledgements", partners::acknowledgement);
+        RemotePeerCheck remotePeers = new RemotePeerCheck(this, image);
+        table(Keys.TOKENS, "tokens", remotePeers::token);
+        table(Keys.ACKNOWLEDGEMENTS, "acknowledgements", remotePeers::acknowledgement);
         table(Keys.LOCAL_STATE, "local state", LocalStateTable::check);
         FeedCheck.run(this, snapshot);
         MetadataCheck metadata = new MetadataCheck(this, image);

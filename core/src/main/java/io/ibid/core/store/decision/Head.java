@@ -70,7 +70,7 @@ public final class Head {
         return newest;
     }
 
-    /** Goes on from the state behind a change. The one before is the caller's to close. */
+    /** Continues from the state behind a change. The one before is the caller's to close. */
     public void moveTo(Published next, Change change) {
         newest = next;
         if (change.node().lease() != 0) {
@@ -109,9 +109,9 @@ public final class Head {
         return record == null ? VersionVector.EMPTY : record.vv();
     }
 
-    /** The resume token for a supplier, or null. */
-    public @Nullable Token token(StoreId supplier) {
-        return image().token(supplier);
+    /** The resume token for a sender, or null. */
+    public @Nullable Token token(StoreId sender) {
+        return image().token(sender);
     }
 
     /** Whether a document has a token of this content, be it in a value that is not shown. */
@@ -163,24 +163,24 @@ public final class Head {
         return new Change.Renewal(lastTime(), GeneratedId.ofStore(randomness));
     }
 
-    /** Notes documents of which a partner has an older version than this store. They must be here. */
-    public Change owe(StoreId partner, List<DocumentKey> documents) {
-        return echoes(partner, documents, new byte[0]);
+    /** Notes documents of which a remote peer has an older version than this store. They must be here. */
+    public Change addRepairs(StoreId remote, List<DocumentKey> documents) {
+        return putRepairs(remote, documents, new byte[0]);
     }
 
-    /** Documents that the partner is behind on, at most so many. */
-    public List<DocumentKey> owed(StoreId partner, int max) {
-        return newest.owed(partner, max);
+    /** Documents that the remote peer is behind on, at most so many. */
+    public List<DocumentKey> repairs(StoreId remote, int max) {
+        return newest.repairs(remote, max);
     }
 
-    /** The partner has them now. */
-    public Change settle(StoreId partner, List<DocumentKey> documents) {
-        return echoes(partner, documents, null);
+    /** The remote peer has them now. */
+    public Change removeRepairs(StoreId remote, List<DocumentKey> documents) {
+        return putRepairs(remote, documents, null);
     }
 
-    private Change echoes(StoreId partner, List<DocumentKey> documents, byte @Nullable [] value) {
+    private Change putRepairs(StoreId remote, List<DocumentKey> documents, byte @Nullable [] value) {
         return beside(documents.stream()
-                .map(key -> new SidePut(Keys.echo(partner, image().collection(key.collection()), key.id()), value))
+                .map(key -> new SidePut(Keys.repair(remote, image().collection(key.collection()), key.id()), value))
                 .toList());
     }
 
@@ -225,7 +225,7 @@ public final class Head {
         return clock.tick(wallMs());
     }
 
-    /** Lets the clock go on from a time that a document has seen; false when it is too far ahead for that. */
+    /** Lets the clock continue from a time that a document has seen; false when it is too far ahead for that. */
     boolean adopt(long hlc) {
         return clock.observe(hlc, wallMs());
     }

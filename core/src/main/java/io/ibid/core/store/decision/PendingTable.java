@@ -193,7 +193,7 @@ final class PendingTable {
         return table;
     }
 
-    /** Runs writes to the storage. If they fail halfway, the transaction can neither go on nor commit. */
+    /** Runs writes to the storage. If they fail halfway, the transaction can neither continue nor commit. */
     private void update(Runnable writes) {
         requireIntact();
         try {

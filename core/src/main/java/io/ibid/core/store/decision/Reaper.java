@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One walk over what the store may forget: tombstones whose time is over, evictions that every partner was told of, old parts of the
+ * One scan what the store may forget: tombstones whose time is over, evictions that every remote peer was told of, old parts of the
  * commit chain. It goes in steps, each a change of its own, so that writers come between; call {@link #step} until {@link #isDone}.
  *
  * <p>Why a tombstone may go at all, and what keeps it: docs/internals/storage.md, "Purging". Holder of the write lock.
@@ -61,13 +61,13 @@ public final class Reaper {
     private long reaped;
     private List<DocumentKey> lastPurged = List.of();
 
-    /** @param toldUpTo our own commit up to which the partner of a token was told of evictions */
+    /** @param toldUpTo our own commit up to which the remote peer of a token was told of evictions */
     public Reaper(Rule rule, ToLongFunction<Token> toldUpTo) {
         this.rule = rule;
         this.toldUpTo = toldUpTo;
     }
 
-    /** Whether the walk has reached the end. */
+    /** Whether the scan has reached the end. */
     public boolean isDone() {
         return nextTombstone == null && nextEviction == null && nextPurgeRecord == null;
     }
@@ -114,7 +114,7 @@ public final class Reaper {
                         head.effects(epochs.epoch));
     }
 
-    /** Gives where the next step goes on; null at the end. */
+    /** Gives where the next step continues; null at the end. */
     private byte @Nullable [] expired(
             Head head, Guard guard, byte[] from, Epochs epochs, List<Change.Evict> tombstones) {
         Image image = head.image();
@@ -192,7 +192,7 @@ public final class Reaper {
         return null;
     }
 
-    /** Counts the stubs that this step leaves; with too many of them the store goes on under a new actor. */
+    /** Counts the stubs that this step leaves; with too many of them the store continues under a new actor. */
     private static final class Epochs {
         private final Head head;
         private long epoch;

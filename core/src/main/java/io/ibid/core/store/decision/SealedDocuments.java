@@ -129,7 +129,7 @@ final class SealedDocuments {
                 return looked.get(at++);
             }
 
-            // No snapshot stays open between two calls, because nobody tells when the walk is given up.
+            // No snapshot stays open between two calls, because nobody tells when the scan is given up.
             private void look() {
                 looked.clear();
                 at = 0;

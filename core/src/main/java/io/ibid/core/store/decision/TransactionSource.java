@@ -53,7 +53,7 @@ final class TransactionSource implements Source {
         DocumentScan stored = new DocumentScan(base.snapshot(), collection, range, reverse, settings, typing);
         return written == null
                 ? stored
-                : new Merged(stored, new PendingWalk(written, image, collection, range, reverse), reverse, typing);
+                : new Merged(stored, new PendingScan(written, image, collection, range, reverse), reverse, typing);
     }
 
     @Override
@@ -118,13 +118,13 @@ final class TransactionSource implements Source {
     /** Two sorted sequences as one; where both have a document, the transaction's counts. */
     private final class Merged implements Rows {
         private final DocumentScan stored;
-        private final PendingWalk written;
+        private final PendingScan written;
         private final boolean reverse;
         private final Typing typing;
         private @Nullable Record nextStored;
-        private PendingWalk.@Nullable Written nextWritten;
+        private PendingScan.@Nullable Written nextWritten;
 
-        private Merged(DocumentScan stored, PendingWalk written, boolean reverse, Typing typing) {
+        private Merged(DocumentScan stored, PendingScan written, boolean reverse, Typing typing) {
             this.stored = stored;
             this.written = written;
             this.reverse = reverse;
@@ -137,7 +137,7 @@ final class TransactionSource implements Source {
         public @Nullable Row next() {
             while (true) {
                 Record here = nextStored;
-                PendingWalk.Written there = nextWritten;
+                PendingScan.Written there = nextWritten;
                 if (here == null && there == null) {
                     return null;
                 }

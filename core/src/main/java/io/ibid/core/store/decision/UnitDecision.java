@@ -32,9 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides on a unit of another store: does every delta build on what is here or on deltas before it, is the document wanted, is it
- * new? Either all of it can be applied, or none of it, and the supplier is told what to send again.
+ * new? Either all of it can be applied, or none of it, and the sender is told what to send again.
  *
- * <p>A unit may be much larger than memory, so it is walked, and per document only a hash is kept, to notice those with several
+ * <p>A unit may be much larger than memory, so it is scanned, and per document only a hash is kept, to notice those with several
  * deltas; these are decided again afterwards, one at a time, with all that is known of them.
  *
  * <p>One use; confined to the holder of the write lock.

@@ -7,10 +7,10 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 
 /**
- * What is known of a partner between its sessions. Per node and written lazily: losing the newest one costs nothing but a stale row
+ * What is known of a remote peer between its sessions. Per node and written lazily: losing the newest one costs nothing but a stale row
  * of {@code system:data_sync_info}. Immutable.
  *
- * @param peerKey the partner's device key, 33 bytes; owned by this record
+ * @param peerKey the remote peer's device key, 33 bytes; owned by this record
  * @param storeId the store that acknowledged
  * @param isServer whether its role was server
  * @param commit our greatest commit that it acknowledged as durable
@@ -34,12 +34,12 @@ public record Acknowledgement(
         return new Acknowledgement(new byte[StoreIdentity.KEY_LENGTH], NO_STORE, true, 0, 0, 0, new byte[0]);
     }
 
-    /** Whether this is {@link #formerServer}, and no partner. */
+    /** Whether this is {@link #formerServer}, and no remote peer. */
     public boolean isFormerServer() {
         return storeId.equals(NO_STORE);
     }
 
-    /** Removes the row of this partner. */
+    /** Removes the row of this remote peer. */
     public static SidePut removal(byte[] peerKey) {
         return new SidePut(Keys.acknowledgement(peerKey), null);
     }

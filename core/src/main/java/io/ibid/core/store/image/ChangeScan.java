@@ -15,7 +15,7 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Walks the change index of several collections as one, in the order of (commit, document). Costs one seek per collection and then
+ * Scans the change index of several collections as one, in the order of (commit, document). Costs one seek per collection and then
  * one step per entry, whatever else the store holds. Confined to one thread; to be closed before the snapshot it reads.
  */
 public final class ChangeScan implements AutoCloseable {

@@ -184,8 +184,8 @@ public record Image(
     }
 
     @Nullable
-    public Token token(StoreId supplier) {
-        byte[] key = Keys.token(supplier);
+    public Token token(StoreId sender) {
+        byte[] key = Keys.token(sender);
         byte[] value = snapshot.get(key);
         return value == null ? null : token(key, value);
     }
@@ -195,7 +195,7 @@ public record Image(
         byte[] prefix = {Keys.TOKENS};
         try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
             while (cursor.next()) {
-                tokens.put(Keys.supplierOf(cursor.key()), token(cursor.key(), cursor.value()));
+                tokens.put(Keys.senderOf(cursor.key()), token(cursor.key(), cursor.value()));
             }
         }
         return tokens;
@@ -209,9 +209,9 @@ public record Image(
         });
     }
 
-    public List<DocumentKey> echoes(StoreId partner, int max) {
+    public List<DocumentKey> repairs(StoreId remote, int max) {
         List<DocumentKey> keys = new ArrayList<>();
-        byte[] prefix = Keys.echoes(partner);
+        byte[] prefix = Keys.repairs(remote);
         try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
             while (keys.size() < max && cursor.next()) {
                 byte[] key = cursor.key();

@@ -174,7 +174,7 @@ public final class Metadata {
         }
     }
 
-    /** The change in parts that is under way, null for none. */
+    /** The change in parts that is in flight, null for none. */
     public static @Nullable Applying applying(Snapshot snapshot) {
         byte[] key = Keys.meta(Keys.APPLYING);
         byte[] value = snapshot.get(key);

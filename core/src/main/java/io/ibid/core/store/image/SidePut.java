@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("ArrayRecordComponent")
 public record SidePut(byte[] key, byte @Nullable [] value) {
 
-    /** The resume token of a supplier; null bytes void it. */
-    public static SidePut token(StoreId supplier, byte @Nullable [] bytes) {
-        return new SidePut(Keys.token(supplier), bytes);
+    /** The resume token of a sender; null bytes void it. */
+    public static SidePut token(StoreId sender, byte @Nullable [] bytes) {
+        return new SidePut(Keys.token(sender), bytes);
     }
 }

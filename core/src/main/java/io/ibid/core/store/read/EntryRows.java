@@ -29,7 +29,7 @@ final class EntryRows implements FoundRows {
     private SpanRange range;
     private final boolean reverse;
     private Cursor cursor;
-    /** Whether the cursor walks over the whole index, so that the end of the span is to be seen here. */
+    /** Whether the cursor scans the whole index, so that the end of the span is to be seen here. */
     private boolean roaming;
 
     private boolean beyond;
@@ -120,12 +120,12 @@ final class EntryRows implements FoundRows {
         return Corruption.read(key, () -> reader.format().read(key, value));
     }
 
-    /** The entries that begin like this; the walk over the others goes on beyond them. */
+    /** The entries that begin like this; the scan the others continues beyond them. */
     private SortedRows openGroup(byte[] prefix) {
         byte[] end = Keys.after(prefix);
         byte[] from = Arrays.compareUnsigned(prefix, range.from()) > 0 ? prefix : range.from();
         byte[] to = Arrays.compareUnsigned(end, range.to()) < 0 ? end : range.to();
-        // A reverse cursor goes on at or below what it seeks; the prefix itself is never a key.
+        // A reverse cursor continues at or below what it seeks; the prefix itself is never a key.
         cursor.seek(reverse ? prefix : end);
         return new SortedRows(reader, reverse, sink -> {
             try (Cursor entries = reader.image().snapshot().scan(from, to, false)) {

@@ -110,13 +110,13 @@ public final class Published implements AutoCloseable {
         return new RetainedDocuments(image());
     }
 
-    /** Walks all documents of a collection, tombstones included. */
+    /** Scans all documents of a collection, tombstones included. */
     public RecordScan records(String collection) {
         return new RecordScan(this, collection);
     }
 
     /**
-     * Walks the changes of some collections from a position on, each document once, at its newest change.
+     * Scans the changes of some collections from a position on, each document once, at its newest change.
      *
      * @param collections null: all that do not begin with two underscores
      * @param afterDocument the last document of {@code afterCommit} that is behind the position; null: all of them are
@@ -159,19 +159,19 @@ public final class Published implements AutoCloseable {
         return reaped;
     }
 
-    /** The resume token for a supplier, or null. */
-    public @Nullable Token token(StoreId supplier) {
-        return image().token(supplier);
+    /** The resume token for a sender, or null. */
+    public @Nullable Token token(StoreId sender) {
+        return image().token(sender);
     }
 
-    /** All resume tokens, by supplier. */
+    /** All resume tokens, by sender. */
     public SortedMap<StoreId, Token> tokens() {
         return image().tokens();
     }
 
-    /** The documents of which a partner has shown an older version and has not acknowledged ours since, at most so many. */
-    public List<DocumentKey> owed(StoreId partner, int max) {
-        return image().echoes(partner, max);
+    /** The documents of which a remote peer has shown an older version and has not acknowledged ours since, at most so many. */
+    public List<DocumentKey> repairs(StoreId remote, int max) {
+        return image().repairs(remote, max);
     }
 
     /** Whether a document has a token of this content, be it in a value that is not shown. */
@@ -214,7 +214,7 @@ public final class Published implements AutoCloseable {
         return new ChangeEntry(record.commit(), key, false, origin);
     }
 
-    /** What is known of the partners so far, by device key. */
+    /** What is known of the remote peers so far, by device key. */
     public List<Acknowledgement> acknowledgements() {
         return image().acknowledgements();
     }

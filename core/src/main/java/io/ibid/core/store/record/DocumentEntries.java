@@ -35,25 +35,25 @@ public final class DocumentEntries {
     private static List<Entry> plain(Index index, Record record, int husk) {
         List<IndexShape.Key> keys = index.shape().keys();
         EntryWriter entry = index.format().writer();
-        Walk walk = new Walk();
+        Scan scan = new Scan();
         for (int i = 0; i < keys.size(); i++) {
             Path path = keys.get(i).path();
             if (isOfId(path)) {
                 entry.add(ofId(record, path));
                 continue;
             }
-            View value = record.guarded(() -> walk.to(record.view(), path));
+            View value = record.guarded(() -> scan.to(record.view(), path));
             if (value == null && i == 0 && !index.shape().includeMissing()) {
                 return List.of();
             }
             entry.add(value);
         }
-        Entry shown = entry.finish(record.id(), husk | (walk.isTyped ? Entry.TYPED : 0));
-        return walk.isLoose ? List.of(shown, index.format().loose(record.id())) : List.of(shown);
+        Entry shown = entry.finish(record.id(), husk | (scan.isTyped ? Entry.TYPED : 0));
+        return scan.isLoose ? List.of(shown, index.format().loose(record.id())) : List.of(shown);
     }
 
     /** Goes to the values of a document, and notes what it has met. */
-    private static final class Walk {
+    private static final class Scan {
         private boolean isTyped;
         private boolean isLoose;
 

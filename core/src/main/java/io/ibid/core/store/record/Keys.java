@@ -47,7 +47,7 @@ public final class Keys {
             INDEX_ENTRIES);
 
     public static final int ACKNOWLEDGED = 0;
-    public static final int ECHO = 1;
+    public static final int REPAIR = 1;
     public static final int REFUSAL_REPORT = 2;
     private static final int PURGE_HORIZON = 0;
     private static final int PURGE_RECORD = 1;
@@ -134,17 +134,17 @@ public final class Keys {
         return new ByteWriter(24 + id.orderedKey().length).u8(table);
     }
 
-    // ---- partners
+    // ---- remote peers
 
-    public static byte[] token(StoreId supplier) {
+    public static byte[] token(StoreId sender) {
         return new ByteWriter(StoreId.LENGTH + 1)
                 .u8(TOKENS)
-                .bytes(supplier.bytes())
+                .bytes(sender.bytes())
                 .toByteArray();
     }
 
     /** Whose resume token stands under this key. */
-    public static StoreId supplierOf(byte[] token) {
+    public static StoreId senderOf(byte[] token) {
         return StoreId.of(Arrays.copyOfRange(token, 1, token.length));
     }
 
@@ -164,20 +164,20 @@ public final class Keys {
                 .toByteArray();
     }
 
-    public static byte[] echo(StoreId partner, int collection, DocumentId id) {
+    public static byte[] repair(StoreId remote, int collection, DocumentId id) {
         return new ByteWriter(32 + id.orderedKey().length)
-                .bytes(echoes(partner))
+                .bytes(repairs(remote))
                 .varint(collection)
                 .bytes(id.orderedKey())
                 .toByteArray();
     }
 
-    /** What all keys of the documents begin with that a partner has an older version of. */
-    public static byte[] echoes(StoreId partner) {
+    /** What all keys of the documents begin with that a remote peer has an older version of. */
+    public static byte[] repairs(StoreId remote) {
         return new ByteWriter(StoreId.LENGTH + 2)
                 .u8(ACKNOWLEDGEMENTS)
-                .u8(ECHO)
-                .bytes(partner.bytes())
+                .u8(REPAIR)
+                .bytes(remote.bytes())
                 .toByteArray();
     }
 

@@ -60,7 +60,7 @@ final class StagedUnit implements IncomingUnit {
     }
 
     @Override
-    public StoreId supplier() {
+    public StoreId sender() {
         return remote.storeId();
     }
 

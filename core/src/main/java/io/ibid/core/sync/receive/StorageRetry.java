@@ -5,7 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.SyncThreshold;
 
 /**
- * The rule for received changes that a full disk rejects. They are held and written again, so that the session goes on once there is space.
+ * The rule for received changes that a full disk rejects. They are held and written again, so that the session continues once there is space.
  * If that takes long, the session ends, which tells the sender the cause.
  */
 final class StorageRetry {

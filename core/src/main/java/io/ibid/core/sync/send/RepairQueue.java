@@ -45,7 +45,7 @@ final class RepairQueue {
         isLoading = true;
         writer.submit(
                 head -> {
-                    batch.addAll(head.owed(remote, StoreThreshold.QUEUED_REPAIR_DOCUMENTS.intValue()));
+                    batch.addAll(head.repairs(remote, StoreThreshold.QUEUED_REPAIR_DOCUMENTS.intValue()));
                     return Change.NOTHING;
                 },
                 ignored -> {
@@ -100,7 +100,7 @@ final class RepairQueue {
         List<DocumentKey> acknowledged = closed;
         closed = List.of();
         if (!acknowledged.isEmpty()) {
-            writer.submit(head -> head.settle(remote, acknowledged), ignored -> {});
+            writer.submit(head -> head.removeRepairs(remote, acknowledged), ignored -> {});
         }
         if (hasOverflowed && unsent.isEmpty() && sent.isEmpty()) {
             hasOverflowed = false;

@@ -442,9 +442,9 @@ public final class Sender {
         context.setAside().announceChanges();
         boolean isFromRemote = remote.storeId().equals(commit.origin());
         if (isFromRemote) {
-            commit.echoes().forEach(this::enqueueRepair);
+            commit.repairs().forEach(this::enqueueRepair);
         }
-        unit.onCommit(commit.id(), !isFromRemote || !commit.echoes().isEmpty());
+        unit.onCommit(commit.id(), !isFromRemote || !commit.repairs().isEmpty());
         reportProgress();
         if (commit.evicts()) {
             retained.onEviction();
@@ -557,7 +557,7 @@ public final class Sender {
      */
     public void enqueueSurplus(List<DocumentKey> documents) {
         if (!documents.isEmpty()) {
-            host.writer().submit(head -> head.owe(remote.storeId(), documents), ignored -> {});
+            host.writer().submit(head -> head.addRepairs(remote.storeId(), documents), ignored -> {});
             documents.forEach(this::enqueueRepair);
             pump.wake();
         }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the remote subscriptions that may select a document, at a cost that follows the hits and not the sessions. Loop only. */
 final class SubscriptionIndex {
-    /** Not a record, because comparing by value would walk long lists of criteria. */
+    /** Not a record, because comparing by value would scan long lists of criteria. */
     private static final class Entry {
         private final Session session;
         private final SubscriptionQuery query;

@@ -18,7 +18,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 
-/** Writes, snapshots and walks in any order, each snapshot beside a copy of the map. */
+/** Writes, snapshots and scans in any order, each snapshot beside a copy of the map. */
 public final class CacheHistory {
     private static final byte TABLE = 'D';
 

@@ -7,7 +7,7 @@ import io.ibid.core.storage.Snapshot;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** No walk gets over one of the keys. */
+/** No scan gets over one of the keys. */
 final class DamagedStorage extends SeenStorage {
     private final byte[] damaged;
 

@@ -19,7 +19,7 @@ class AccessTest {
 
     private final Access access = new Access(OWN, true);
 
-    private static RemotePeer partner(boolean isServer) {
+    private static RemotePeer remote(boolean isServer) {
         return new RemotePeer(
                 PeerKey.of(new byte[PeerKey.LENGTH]),
                 new StoreId(0, 1),
@@ -36,7 +36,7 @@ class AccessTest {
 
     @Test
     void a_device_may_read_what_it_has_told_of_itself_and_nothing_of_others() {
-        RemotePeer device = partner(false);
+        RemotePeer device = remote(false);
         assertThat(access.mayRead(device, told(device.peerKey().toString()))).isTrue();
         assertThat(access.mayRead(device, told("another"))).isFalse();
         assertThat(access.mayReadAll(device, DocumentKey.SMALL_PEER_INFO)).isFalse();
@@ -45,25 +45,24 @@ class AccessTest {
 
     @Test
     void only_the_device_and_servers_may_write_its_information() {
-        RemotePeer device = partner(false);
+        RemotePeer device = remote(false);
         assertThat(access.mayWrite(device, told(device.peerKey().toString()))).isTrue();
         assertThat(access.mayWrite(device, told("another"))).isFalse();
-        assertThat(access.mayWrite(partner(true), told("another"))).isTrue();
+        assertThat(access.mayWrite(remote(true), told("another"))).isTrue();
     }
 
     @Test
     void a_device_sends_no_information_but_its_own() {
         Access ofDevice = new Access(OWN, false);
-        assertThat(ofDevice.mayRead(partner(true), told(OWN.toString()))).isTrue();
-        assertThat(ofDevice.mayRead(partner(true), told("another"))).isFalse();
-        assertThat(ofDevice.mayRead(partner(false), told(OWN.toString()))).isFalse();
+        assertThat(ofDevice.mayRead(remote(true), told(OWN.toString()))).isTrue();
+        assertThat(ofDevice.mayRead(remote(true), told("another"))).isFalse();
+        assertThat(ofDevice.mayRead(remote(false), told(OWN.toString()))).isFalse();
     }
 
     @Test
     void a_server_may_read_what_all_have_told() {
-        assertThat(access.mayRead(partner(true), told("another"))).isTrue();
-        assertThat(access.mayReadAll(partner(true), DocumentKey.SMALL_PEER_INFO))
-                .isTrue();
+        assertThat(access.mayRead(remote(true), told("another"))).isTrue();
+        assertThat(access.mayReadAll(remote(true), DocumentKey.SMALL_PEER_INFO)).isTrue();
     }
 
     @Test

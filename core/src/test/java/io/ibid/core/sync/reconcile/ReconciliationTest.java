@@ -21,12 +21,12 @@ class ReconciliationTest {
     /** How a run between two sides went. */
     private record Run(TreeSet<Long> wanted, TreeSet<Long> surplus, int messages, int bytes) {}
 
-    private static Run run(ItemSet receiver, ItemSet supplier) {
+    private static Run run(ItemSet receiver, ItemSet sender) {
         Reconciliation mine = new Reconciliation(receiver, true);
-        Reconciliation theirs = new Reconciliation(supplier, false);
+        Reconciliation theirs = new Reconciliation(sender, false);
         int messages = 0;
         int bytes = 0;
-        if (!receiver.fingerprint(0, receiver.size()).equals(supplier.fingerprint(0, supplier.size()))) {
+        if (!receiver.fingerprint(0, receiver.size()).equals(sender.fingerprint(0, sender.size()))) {
             List<Range> said = theirs.open();
             for (boolean receiverSpeaks = true; !said.isEmpty(); receiverSpeaks = !receiverSpeaks) {
                 ByteWriter out = new ByteWriter(1024);
@@ -81,9 +81,9 @@ class ReconciliationTest {
             }
             List<Item> receiver = new ArrayList<>(common);
             receiver.addAll(mine);
-            List<Item> supplier = new ArrayList<>(common);
-            supplier.addAll(theirs);
-            Run run = run(set(receiver, random), set(supplier, random));
+            List<Item> sender = new ArrayList<>(common);
+            sender.addAll(theirs);
+            Run run = run(set(receiver, random), set(sender, random));
             assertThat(run.wanted).as("seed %s", seed).isEqualTo(hashes(theirs));
             assertThat(run.surplus).as("seed %s", seed).isEqualTo(hashes(mine));
         }
@@ -128,11 +128,11 @@ class ReconciliationTest {
         int[] differences = {1, 10, 100};
         int[] bytesMax = {2_500, 14_000, 110_000};
         for (int round = 0; round < differences.length; round++) {
-            List<Item> supplier = new ArrayList<>(common);
+            List<Item> sender = new ArrayList<>(common);
             for (int i = 0; i < differences[round]; i++) {
-                supplier.set(random.nextInt(common.size()), item(random, (1_700_000_000_000L + i * 1_000L) << 16));
+                sender.set(random.nextInt(common.size()), item(random, (1_700_000_000_000L + i * 1_000L) << 16));
             }
-            Run run = run(set(common, random), set(supplier, random));
+            Run run = run(set(common, random), set(sender, random));
             assertThat(run.bytes).isLessThan(bytesMax[round]);
             assertThat(run.messages).isLessThan(9);
         }

@@ -20,7 +20,7 @@ class EntryBytesTest {
     private static final int LENGTH_PREFIX = 4;
     private static final long HOUR = HybridClock.at(3_600_000);
 
-    private final FrameWriter supplier = FrameTest.greeting();
+    private final FrameWriter sender = FrameTest.greeting();
     private final FrameWriter receiver = FrameTest.greeting();
     private final DocumentKey key = SampleMessages.key("vehicles", "0f8fad5b-d9cb-469f-a165");
     private final Document document = new Document();
@@ -42,11 +42,11 @@ class EntryBytesTest {
     }
 
     private int unit() {
-        int length = supplier.lane(0).append(key, document.extract(new Known.ByCommit(commit - 1)));
-        supplier.add(new Message.Chunk(0, 1, commit, Message.NO_TAGS, length, List.of()));
-        supplier.add(new Message.Cut(commit, 0x01020304, 0, 1, 0, 1, 0, Message.NO_TAGS));
+        int length = sender.lane(0).append(key, document.extract(new Known.ByCommit(commit - 1)));
+        sender.add(new Message.Chunk(0, 1, commit, Message.NO_TAGS, length, List.of()));
+        sender.add(new Message.Cut(commit, 0x01020304, 0, 1, 0, 1, 0, Message.NO_TAGS));
         receiver.add(new Message.Ack(commit));
-        return 2 * LENGTH_PREFIX + supplier.take().length + receiver.take().length;
+        return 2 * LENGTH_PREFIX + sender.take().length + receiver.take().length;
     }
 
     @Test
@@ -64,11 +64,11 @@ class EntryBytesTest {
     void a_new_document_of_an_import_costs_little_more_than_its_values() {
         edit(20, "abcde");
         unit();
-        int before = supplier.lane(0).pending();
+        int before = sender.lane(0).pending();
         for (int i = 0; i < 100; i++) {
-            supplier.lane(0).append(SampleMessages.key("vehicles", "id-" + i), document.extract(Known.NOTHING));
+            sender.lane(0).append(SampleMessages.key("vehicles", "id-" + i), document.extract(Known.NOTHING));
         }
-        int perDocument = (supplier.lane(0).pending() - before) / 100;
+        int perDocument = (sender.lane(0).pending() - before) / 100;
         int values = 20 * 6;
         assertThat(perDocument).isLessThanOrEqualTo(values + 20 * 2 + 2 + 16);
     }

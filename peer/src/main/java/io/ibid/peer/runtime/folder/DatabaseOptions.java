@@ -29,8 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param directory the database's own directory, created when absent; null: in memory, gone at close
  * @param databaseId 1 to 64 letters, digits, {@code _} and {@code -}; a UUID is taken in lower case
  * @param profile how much memory the storage may use
- * @param server whether this peer is a server: it takes all user collections of every partner
- * @param workers threads for statements of virtual threads, units of partners and other blocking work
+ * @param server whether this peer is a server: it takes all user collections of every remote peer
+ * @param workers threads for statements of virtual threads, units of remote peers and other blocking work
  * @param sharedKey what all peers have who are let in; null: peers do not prove who they are and connect on this machine only
  * @param environment variables that set system parameters, see {@link io.ibid.core.settings.Parameters}
  * @param parameters system parameters by name, which win over the environment

@@ -27,7 +27,7 @@ import java.util.Base64;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The P-256 key pair of one database directory: it names the device towards its partners. Made once and kept in {@code device_key}
+ * The P-256 key pair of one database directory: it names the device towards its remote peers. Made once and kept in {@code device_key}
  * (PKCS#8) and {@code device_key.pub} (X.509), both DER.
  */
 public final class DeviceKey implements Signatures {

@@ -40,7 +40,7 @@ public record IndexStatements(Database database, Loop loop, Limits limits) imple
         await((indexing, done) -> indexing.drop(collection, name, ifExists, done));
     }
 
-    /** The index goes on being built when this is the end of the waiting. */
+    /** The index continues being built when this is the end of the waiting. */
     private static boolean isDone(CompletableFuture<Void> ended) throws ExecutionException, InterruptedException {
         try {
             ended.get(CHECK_MS, TimeUnit.MILLISECONDS);

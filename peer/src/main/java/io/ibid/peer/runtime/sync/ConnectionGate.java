@@ -64,7 +64,7 @@ public final class ConnectionGate implements Links {
         return asked == null ? session : new Held(link, session, asked);
     }
 
-    /** What the first frame of a partner says of it. */
+    /** What the first frame of a remote peer says of it. */
     private record Hello(String peerKey, String metadata) {
 
         /** Null when the frame is no HELLO, or the link rejects its credential: the application is asked about authenticated peers only. */

@@ -2,7 +2,7 @@ package io.ibid.peer.runtime.sync;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A registered interest: partners send what matches as long as it is open. Closing it keeps what has arrived. Any thread. */
+/** A registered interest: remote peers send what matches as long as it is open. Closing it keeps what has arrived. Any thread. */
 public final class Subscription implements AutoCloseable {
     private final AtomicBoolean closed = new AtomicBoolean();
     private final Runnable cancel;

@@ -5,7 +5,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 
-/** Counts the calls that are under way, so that close can let them end and refuse new ones. Any thread. */
+/** Counts the calls that are in flight, so that close can let them end and refuse new ones. Any thread. */
 public final class InFlight {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition ended = lock.newCondition();

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  * <p>It has a thread of its own, but an idle loop may be borrowed: {@link #execute} always queues for the thread, {@link #runSoon}
  * runs the task on the caller when nothing is queued or running. For a lone writer this saves every thread switch on the way from
  * the statement to the disk and back, which would otherwise cost as much as a fast disk's sync. {@code pending} counts tasks that
- * have not ended; whoever raises it from 0 owns the loop. A borrower that leaves it above 0 goes on with a few tasks that other
+ * have not ended; whoever raises it from 0 owns the loop. A borrower that leaves it above 0 continues with a few tasks that other
  * would-be borrowers have queued, since waking the thread costs more than most tasks, and then hands over to the thread. The thread
  * is started when there is something for it: opening a database does not wait for threads to come up.
  */

@@ -62,7 +62,7 @@ public final class WebSocketWire implements Wire, WebSocket.Listener {
     /**
      * Connects. Blocks until the upgrade has succeeded, failed or timed out.
      *
-     * @param refused called when the partner does not accept the credential; must not block
+     * @param refused called when the remote peer does not accept the credential; must not block
      */
     public static WebSocketWire dial(WebClient client, ServerAddress address, byte[] credential, Runnable refused)
             throws IOException {

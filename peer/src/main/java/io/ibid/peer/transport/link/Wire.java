@@ -12,12 +12,12 @@ public interface Wire extends MessagePipe {
     /** See {@link io.ibid.core.env.Link#inflow}. Loop only. */
     Inflow inflow();
 
-    /** What the greeting shows the partner; empty: nothing. */
+    /** What the greeting shows the remote peer; empty: nothing. */
     default byte[] credential() {
         return new byte[0];
     }
 
-    /** The partner does not accept what {@link #credential} shows. Must not block. */
+    /** The remote peer does not accept what {@link #credential} shows. Must not block. */
     default void credentialRefused() {}
 
     /**

@@ -21,7 +21,7 @@ public interface MessagePipe {
     /** The next message; null when the remote side has ended its direction between two messages. */
     byte @Nullable [] read() throws IOException;
 
-    /** Ends our direction behind what was written. The other direction may go on. */
+    /** Ends our direction behind what was written. The other direction may continue. */
     void finish() throws IOException;
 
     /** Ends both directions at once, also for a thread that is reading or writing. Idempotent. */

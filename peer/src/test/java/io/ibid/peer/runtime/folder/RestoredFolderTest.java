@@ -200,7 +200,7 @@ class RestoredFolderTest {
         copy(folder(), copy);
         try (OpenDatabase middle = open(null)) {
             middle.sync().start(List.of(LOOPBACK), List.of());
-            // One after the other, for a device key has one link to a partner.
+            // One after the other, for a device key has one link to a remote peer.
             for (Path folder : List.of(folder(), copy)) {
                 try (OpenDatabase one = open(folder)) {
                     execute(one, "UPDATE c SET " + (folder.equals(copy) ? "x" : "y") + " = 1, n = n + 1");

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/** Long first downloads: they break off and go on, and may be shown as they come. */
-class DownloadTest extends SessionScene {
+/** Long first backfills: they break off and continue, and may be shown as they come. */
+class BackfillTest extends SessionFixture {
     private static final String BIKES = "SELECT * FROM `bikes`";
     private static final String BOATS = "SELECT * FROM `boats`";
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
@@ -50,7 +50,7 @@ class DownloadTest extends SessionScene {
     }
 
     @Test
-    void a_download_that_breaks_off_goes_on_where_it_was() {
+    void a_backfill_that_breaks_off_goes_on_where_it_was() {
         lab = Lab.slow(1_000_000);
         serverWithBikes();
         lab.start(device, List.of(server), BIKES);
@@ -67,7 +67,7 @@ class DownloadTest extends SessionScene {
     }
 
     @Test
-    void it_goes_on_after_a_restart_of_the_supplier_too() {
+    void it_goes_on_after_a_restart_of_the_sender_too() {
         lab = Lab.slow(1_000_000);
         serverWithBikes();
         lab.start(device, List.of(server), BIKES);
@@ -98,7 +98,7 @@ class DownloadTest extends SessionScene {
     }
 
     @Test
-    void a_download_that_is_shown_in_part_is_not_completed_by_somebody_else_until_its_server_is_given_up() {
+    void a_backfill_that_is_shown_in_part_is_not_completed_by_somebody_else_until_its_server_is_given_up() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();
         SimulatedPeer friend = lab.peer(false);
@@ -113,7 +113,7 @@ class DownloadTest extends SessionScene {
     }
 
     @Test
-    void a_long_download_may_be_shown_as_it_comes() {
+    void a_long_backfill_may_be_shown_as_it_comes() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();
         lab.start(device, List.of(server), BIKES);
@@ -142,7 +142,7 @@ class DownloadTest extends SessionScene {
 
     /** It shows things without what they depend on: nobody may learn of them from it. */
     @Test
-    void who_shows_a_part_of_a_download_tells_others_only_when_it_has_ended() {
+    void who_shows_a_part_of_a_backfill_tells_others_only_when_it_has_ended() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();
         SimulatedPeer friend = lab.peer(false);
@@ -157,9 +157,9 @@ class DownloadTest extends SessionScene {
         assertThat(has(friend, "bikes", "b" + (COUNT - 1), "text")).isTrue();
     }
 
-    /** The supplier has passed a document that a scope kept back then. */
+    /** The sender has passed a document that a scope kept back then. */
     @Test
-    void a_scope_that_opens_while_a_download_is_broken_off_keeps_nothing_back() {
+    void a_scope_that_opens_while_a_backfill_is_broken_off_keeps_nothing_back() {
         assertThat(hasBoat(Ablation.NONE)).isTrue();
         assertThat(hasBoat(Ablation.of(Ablation.Switch.TAGCUT))).isFalse();
     }
@@ -183,14 +183,14 @@ class DownloadTest extends SessionScene {
         Lab.process(server).database().sync().restrictTo(new SyncScopes(scopes));
     }
 
-    /** A document entered the query while nobody looked, so the supplier thought wrongly that its old fields were known. */
+    /** A document entered the query while nobody looked, so the sender thought wrongly that its old fields were known. */
     @Test
     void what_had_to_come_again_is_asked_for_in_the_next_session() {
         assertThat(hasPainted(Ablation.NONE)).isTrue();
         assertThat(hasPainted(Ablation.of(Ablation.Switch.NEEDLOST))).isFalse();
     }
 
-    /** What the supplier sent between the question and its answer builds on what did not fit. */
+    /** What the sender sent between the question and its answer builds on what did not fit. */
     @Test
     void a_document_that_has_to_come_again_may_change_all_the_time() {
         lab = Lab.distant();
@@ -218,9 +218,9 @@ class DownloadTest extends SessionScene {
         assertThat(Lab.field(device, "cars", "r", "km")).isEqualTo("999");
     }
 
-    /** What was shown too early does not fit, and the CUT that ends the download comes before that is known. */
+    /** What was shown too early does not fit, and the CUT that ends the backfill comes before that is known. */
     @Test
-    void what_cannot_be_shown_early_is_a_part_of_the_download_all_the_same() {
+    void what_cannot_be_shown_early_is_a_part_of_the_backfill_all_the_same() {
         for (int count = 1; count < 60; count++) {
             assertThat(isPaintedInAnyCase(count)).as("%s cars", count).isTrue();
         }

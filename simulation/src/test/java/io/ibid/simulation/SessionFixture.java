@@ -9,8 +9,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.slf4j.LoggerFactory;
 
-/** What the scenes between two or three peers have in common. */
-class SessionScene {
+/** What the scenarios between two or three peers have in common. */
+class SessionFixture {
     static final String CARS = "SELECT * FROM `cars`";
 
     Lab lab = new Lab();

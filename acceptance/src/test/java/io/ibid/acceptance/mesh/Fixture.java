@@ -30,7 +30,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Real peers and servers in this process, on loopback, for building the situations that a diagnosis must explain. */
-public final class Scene implements AutoCloseable {
+public final class Fixture implements AutoCloseable {
     public static final String KEY = "the-operator-key-of-this-test";
     public static final String CARS = "SELECT * FROM cars";
 

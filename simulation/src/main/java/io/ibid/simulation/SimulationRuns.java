@@ -6,8 +6,8 @@ import io.ibid.simulation.oracle.MessageLog;
 import io.ibid.simulation.scenario.Bias;
 import io.ibid.simulation.scenario.LoginScenario;
 import io.ibid.simulation.scenario.ResetScenarios;
+import io.ibid.simulation.scenario.RunPlan;
 import io.ibid.simulation.scenario.Scenarios;
-import io.ibid.simulation.scenario.WorldPlan;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -22,40 +22,41 @@ import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.Predicate;
 
-/** Many worlds, one after the other for who looks at them, several at once for the machine. Worlds have nothing in common. */
-public final class Worlds {
+/** Many runs, one after the other for who looks at them, several at once for the machine. Runs have nothing in common. */
+public final class SimulationRuns {
     private static final int AHEAD = 4;
 
-    private Worlds() {}
+    private SimulationRuns() {}
 
     /**
-     * Runs the worlds of a range of seeds, each on one thread.
+     * Runs the runs of a range of seeds, each on one thread.
      *
      * @param last the last seed, inclusive
-     * @param histories of single documents before each world: they show what is wrong although all agree on it
+     * @param histories of single documents before each run: they show what is wrong although all agree on it
      * @param each gets the reports in the order of the seeds, up to the first with a violation
      */
-    public static void run(long first, long last, Climate climate, int histories, Consumer<World.Report> each) {
-        inOrder(first, last, seed -> run(seed, climate, histories), report -> {
+    public static void run(
+            long first, long last, RunOptions options, int histories, Consumer<SimulationRun.Report> each) {
+        inOrder(first, last, seed -> run(seed, options, histories), report -> {
             each.accept(report);
             return report.violation() == null;
         });
     }
 
-    private static World.Report run(long seed, Climate climate, int histories) {
-        String wrong = Histories.violation(seed * histories, histories, climate.ablation());
-        return wrong == null ? World.run(climate.plan(seed)) : World.Report.ofHistory(seed, wrong);
+    private static SimulationRun.Report run(long seed, RunOptions options, int histories) {
+        String wrong = Histories.violation(seed * histories, histories, options.ablation());
+        return wrong == null ? SimulationRun.run(options.plan(seed)) : SimulationRun.Report.ofHistory(seed, wrong);
     }
 
     /**
-     * Runs one world of many peers who all have the same documents, each linked with about three others, while some of them come and go.
+     * Runs one run of many peers who all have the same documents, each linked with about three others, while some of them come and go.
      *
      * @param progress is told now and then how far it is, for people who wait
      */
-    public static World.Report crowd(long seed, int peers, int documents, Consumer<String> progress) {
+    public static SimulationRun.Report crowd(long seed, int peers, int documents, Consumer<String> progress) {
         SplittableRandom random = new SplittableRandom(seed);
         SplittableRandom course = random.split();
-        return World.run(Scenarios.plan(
+        return SimulationRun.run(Scenarios.plan(
                 seed,
                 Ablation.NONE,
                 Scenarios.crowd(random, peers),
@@ -63,27 +64,27 @@ public final class Worlds {
     }
 
     /**
-     * Plays the scenes to which chance hardly ever leads, a world for each, with every rule in place.
+     * Plays the scenarios to which chance hardly ever leads, a run for each, with every rule in place.
      *
      * @param each gets the reports, up to the first with a violation
      */
-    public static void scenes(long seed, Consumer<World.Report> each) {
-        List<WorldPlan> plans = new ArrayList<>(ResetScenarios.plans(seed));
+    public static void scenarios(long seed, Consumer<SimulationRun.Report> each) {
+        List<RunPlan> plans = new ArrayList<>(ResetScenarios.plans(seed));
         Arrays.stream(Ablation.Switch.values())
                 .filter(rule -> Scenarios.of(rule) != null)
                 .forEach(rule -> plans.add(Bias.plan(seed, 0, Ablation.of(rule), Ablation.NONE)));
-        inOrder(0, plans.size() - 1, scene -> World.run(plans.get((int) scene)), report -> {
+        inOrder(0, plans.size() - 1, scenario -> SimulationRun.run(plans.get((int) scenario)), report -> {
             each.accept(report);
             return report.violation() == null;
         });
     }
 
     /** Plays a device whose rights are narrowed, whose login expires, and whose login is revoked. */
-    public static World.Report logins(long seed) {
-        return World.run(LoginScenario.plan(seed));
+    public static SimulationRun.Report logins(long seed) {
+        return SimulationRun.run(LoginScenario.plan(seed));
     }
 
-    /** What peers can say to each other and none of those said in these worlds. */
+    /** What peers can say to each other and none of those said in these runs. */
     public static List<String> unseen(SortedSet<String> messages) {
         return MessageLog.ALL.stream()
                 .filter(message -> !messages.contains(message))

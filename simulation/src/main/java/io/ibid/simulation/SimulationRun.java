@@ -22,8 +22,8 @@ import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.SimulatedNetwork.Connection;
 import io.ibid.simulation.network.VirtualTime;
 import io.ibid.simulation.oracle.AntiEntropyFilter;
-import io.ibid.simulation.oracle.Claims;
 import io.ibid.simulation.oracle.ClusterOracle;
+import io.ibid.simulation.oracle.Guarantees;
 import io.ibid.simulation.oracle.IndexOracle;
 import io.ibid.simulation.oracle.LeakOracle;
 import io.ibid.simulation.oracle.MessageLog;
@@ -33,11 +33,11 @@ import io.ibid.simulation.oracle.Shares;
 import io.ibid.simulation.oracle.ShopOracle;
 import io.ibid.simulation.oracle.Violation;
 import io.ibid.simulation.population.Rights;
+import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.User;
-import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.scenario.RunPlan;
 import io.ibid.simulation.scenario.Scenario;
 import io.ibid.simulation.scenario.Stage;
-import io.ibid.simulation.scenario.WorldPlan;
 import io.ibid.simulation.workload.Backlog;
 import io.ibid.simulation.workload.IndexChanges;
 import io.ibid.simulation.workload.ShopDay;
@@ -58,17 +58,17 @@ import org.jspecify.annotations.Nullable;
  * A few peers that write, sync, and fail in every way, in virtual time: the production database in simulated processes, on simulated disks
  * and links. One seed is one run, down to every byte.
  *
- * <p>First all is busy and breaks; then everything is mended and nothing is written any more, and within a while all must be equal, all
+ * <p>First all is busy and breaks; then everything is fixed and nothing is written any more, and within a while all must be equal, all
  * acknowledged, and quiet.
  */
-public final class World implements Cluster {
+public final class SimulationRun implements Cluster {
     private static final int CROWD_WATCHED_ONE_IN = 20;
     private static final double RESTORES_PER_PEER_AND_SECOND = 0.3;
     private static final double SHOP_ACTIONS_PER_PEER_AND_SECOND = 0.7;
     private static final long INSPECTION_US = 500_000;
     private static final long QUIET_US = 5_000_000;
 
-    private final WorldPlan plan;
+    private final RunPlan plan;
     private final VirtualTime time = new VirtualTime();
     private final Trace trace;
     private final Oracle oracle;
@@ -76,7 +76,7 @@ public final class World implements Cluster {
     private final SimulatedNetwork network;
     private final Workload workload;
     private final IndexChanges indexes;
-    private final Claims claims;
+    private final Guarantees guarantees;
     private final LeakOracle secrets;
     private final MessageLog seen = new MessageLog();
     private final ClusterOracle judgement;
@@ -120,7 +120,7 @@ public final class World implements Cluster {
             List<String> syncState,
             @Nullable Violation violation) {
 
-        /** What the histories of single documents have found, before there was a world. */
+        /** What the histories of single documents have found, before there was a run. */
         static Report ofHistory(long seed, String wrong) {
             Violation violation = new Violation("I1", wrong);
             return new Report(
@@ -151,15 +151,15 @@ public final class World implements Cluster {
         }
     }
 
-    private World(WorldPlan plan, Consumer<String> listener) {
+    private SimulationRun(RunPlan plan, Consumer<String> listener) {
         this.plan = plan;
         this.trace = new Trace(time, listener);
         this.random = new SplittableRandom(plan.seed());
         Machine machine = plan.machine();
         this.network = new SimulatedNetwork(time, random.split(), machine.latencyUsMax(), machine.bytesPerSecond());
-        this.claims = new Claims(plan.population());
-        this.oracle = new Oracle(claims, plan.isCrowd() ? CROWD_WATCHED_ONE_IN : 1);
-        this.secrets = new LeakOracle(claims, plan.peers());
+        this.guarantees = new Guarantees(plan.population());
+        this.oracle = new Oracle(guarantees, plan.isCrowd() ? CROWD_WATCHED_ONE_IN : 1);
+        this.secrets = new LeakOracle(guarantees, plan.peers());
         this.workload = new Workload(plan.population(), plan.traffic(), oracle, secrets, random.split());
         this.indexes = new IndexChanges(plan.seed(), plan.traffic().collections());
         for (int i = 0; i < plan.peers(); i++) {
@@ -173,12 +173,12 @@ public final class World implements Cluster {
             peers.add(peer);
         }
         network.tap((from, to, frame) -> secrets.sent(numberOf(from), numberOf(to), frame));
-        if (machine.showsDownloads()) {
-            claims.believe(this::isComplete);
+        if (machine.isProgressive()) {
+            guarantees.believe(this::isComplete);
         }
         this.judgement = new ClusterOracle(plan.conditions(), oracle, peers);
         this.faults = new Faults(this, plan.traffic(), random.split());
-        this.turnover = new SubscriptionChanges(this, plan.population(), plan.traffic(), claims, random.split());
+        this.turnover = new SubscriptionChanges(this, plan.population(), plan.traffic(), guarantees, random.split());
         this.shop = plan.isShop() ? openShop() : null;
         if (plan.isStormy()) {
             Storm storm = new Storm(this, machine, faults, turnover, shop == null ? null : shop.day, random.split());
@@ -190,7 +190,7 @@ public final class World implements Cluster {
 
     private Shop openShop() {
         ShopOracle shopOracle = new ShopOracle(oracle, peers);
-        ShopDay day = new ShopDay(this, plan.traffic(), workload, claims, shopOracle, random.split());
+        ShopDay day = new ShopDay(this, plan.traffic(), workload, guarantees, shopOracle, random.split());
         day.open();
         inspectRegularly(shopOracle);
         return new Shop(day, shopOracle);
@@ -214,32 +214,32 @@ public final class World implements Cluster {
     }
 
     /**
-     * Runs the world of a seed, for people to look at.
+     * Runs the run of a seed, for people to look at.
      *
      * @param trace gets the legend, and a line for everything that happens
      */
-    public static Report run(long seed, Climate climate, Consumer<String> trace) {
-        return run(climate.plan(seed), trace);
+    public static Report run(long seed, RunOptions options, Consumer<String> trace) {
+        return run(options.plan(seed), trace);
     }
 
-    /** Runs a world of somebody's own plan. */
-    static Report run(WorldPlan plan) {
-        return WorldTuning.run(plan.tuning(), () -> new World(plan, line -> {}).run());
+    /** Runs a run of somebody's own plan. */
+    static Report run(RunPlan plan) {
+        return RunTuning.run(plan.tuning(), () -> new SimulationRun(plan, line -> {}).run());
     }
 
     /** Likewise, for people to look at. */
-    static Report run(WorldPlan plan, Consumer<String> trace) {
+    static Report run(RunPlan plan, Consumer<String> trace) {
         Trace.LEGEND.forEach(trace);
         if (plan.tuning() != null) {
             trace.accept("# thresholds: " + plan.tuning());
         }
-        return WorldTuning.run(plan.tuning(), () -> new World(plan, trace).run());
+        return RunTuning.run(plan.tuning(), () -> new SimulationRun(plan, trace).run());
     }
 
-    /** In storms and where downloads are shown as they come, some peers come later and have much to download. */
+    /** In storms and where backfills are shown as they come, some peers come later and have much to backfill. */
     private void arrive(SimulatedPeer peer) {
         boolean isLate =
-                plan.isStormy() ? random.nextBoolean() : plan.machine().showsDownloads() && random.nextInt(5) == 0;
+                plan.isStormy() ? random.nextBoolean() : plan.machine().isProgressive() && random.nextInt(5) == 0;
         if (!isLate) {
             start(peer);
         } else {
@@ -307,7 +307,7 @@ public final class World implements Cluster {
         seen.requireNobodyAccused();
     }
 
-    /** Anti-entropy may repair an unselected copy at any time, so the world does not end while that is passed on. The wait is bounded. */
+    /** Anti-entropy may repair an unselected copy at any time, so the run does not end while that is passed on. The wait is bounded. */
     private void runUntilQuiet() {
         time.runUntil(time.nowUs() + plan.calmMs() * 1_000);
         runWhileActive();
@@ -343,7 +343,7 @@ public final class World implements Cluster {
         repeat(traffic.writesPerSecond(), () -> write(any()));
         repeat(traffic.faultsPerSecond(), faults::happen);
         repeat(traffic.indexingsPerSecond(), this::changeIndex);
-        repeat(traffic.wishesPerSecond(), turnover::changeWish);
+        repeat(traffic.subscriptionChangesPerSecond(), turnover::changeSubscription);
         repeat(traffic.scopesPerSecond(), turnover::changeScope);
         if (shop != null) {
             ShopDay day = shop.day;
@@ -388,7 +388,7 @@ public final class World implements Cluster {
 
     @Override
     public void timeJumped() {
-        claims.timeJumped();
+        guarantees.timeJumped();
     }
 
     // ---- peers
@@ -403,9 +403,9 @@ public final class World implements Cluster {
                 .forEach(other -> neighbours.add(peers.get(other).address()));
         List<String> queries = new ArrayList<>();
         if (!plan.population().servers().get(number)) {
-            claims.wished(number).forEach(wish -> queries.add(wish.query()));
+            guarantees.subscribed(number).forEach(query -> queries.add(query.query()));
         }
-        SimulatedPeer.Process process = peer.start(neighbours, queries, claims.scopes(number));
+        SimulatedPeer.Process process = peer.start(neighbours, queries, guarantees.scopes(number));
         process.database().listen(commit -> published(peer, commit));
         indexes.begin(process.database().indexing());
         if (shop != null) {
@@ -420,7 +420,7 @@ public final class World implements Cluster {
             trace.add(
                     peer.address(),
                     "start",
-                    "at commit " + state.commitId() + " " + claims.wished(number)
+                    "at commit " + state.commitId() + " " + guarantees.subscribed(number)
                             + (peer.release == Release.CURRENT ? "" : " as " + peer.release));
             judgement.started(number, state);
             secrets.started(number, state);
@@ -471,11 +471,11 @@ public final class World implements Cluster {
     }
 
     /** What the peer tells its users of the subscription. */
-    private boolean isComplete(int peer, Wish wish) {
+    private boolean isComplete(int peer, SimulatedQuery query) {
         SimulatedPeer.Process process = peers.get(peer).process();
         return process != null
                 && (plan.population().servers().get(peer)
-                        || process.stateOf(wish.query()).equals("complete"));
+                        || process.stateOf(query.query()).equals("complete"));
     }
 
     private static int numberOf(String address) {
@@ -484,7 +484,7 @@ public final class World implements Cluster {
 
     @Override
     public void restrict(SimulatedPeer peer, SyncScopes scopes) {
-        claims.restricted(peer.number(), scopes);
+        guarantees.restricted(peer.number(), scopes);
         secrets.restricted(peer.number());
         SimulatedPeer.Process process = peer.process();
         if (process != null) {
@@ -494,7 +494,7 @@ public final class World implements Cluster {
 
     // ---- what happens
 
-    /** Again and again while the world is busy, at random moments. */
+    /** Again and again while the run is busy, at random moments. */
     private void repeat(double perSecond, Runnable event) {
         long waitUs = (long) (-Math.log(1 - random.nextDouble()) * 1_000_000 / perSecond);
         step(waitUs, () -> {
@@ -520,7 +520,7 @@ public final class World implements Cluster {
     @Override
     public void write(SimulatedPeer peer) {
         if (workload.mayWrite(peer.number()) && (shop == null || shop.day.hasUser(peer))) {
-            Rights rights = claims.user(peer.number()).rights();
+            Rights rights = guarantees.user(peer.number()).rights();
             write(peer, transaction -> workload.write(peer.number(), rights, transaction), () -> {});
         }
     }
@@ -532,7 +532,7 @@ public final class World implements Cluster {
             return;
         }
         WriteSettings settings = process.database().settings().writing();
-        User user = claims.user(peer.number());
+        User user = guarantees.user(peer.number());
         process.database()
                 .writer()
                 .submitShared(

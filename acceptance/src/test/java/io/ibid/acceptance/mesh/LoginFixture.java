@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.ibid.acceptance.mesh.Scene.Member;
+import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.stream.ServerAddress;
@@ -20,11 +20,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A scene with a running server, whose login webhook is the test. */
-abstract class LoginScene {
+/** A scenario with a running server, whose login webhook is the test. */
+abstract class LoginFixture {
     static final String PROVIDER = "shops";
 
-    final Scene scene = new Scene();
+    final Fixture fixture = new Fixture();
     Member server;
     String url;
 
@@ -46,7 +46,7 @@ abstract class LoginScene {
                 "http://127.0.0.1:" + webhook.getAddress().getPort(),
                 new WebhookSigner(List.of()),
                 Duration.ofSeconds(20));
-        server = scene.server(folder);
+        server = fixture.server(folder);
         url = server.serve(options -> options.providers(List.of(provider)));
         server.start();
     }
@@ -63,7 +63,7 @@ abstract class LoginScene {
 
     @AfterEach
     void close() throws Exception {
-        scene.close();
+        fixture.close();
         webhook.stop(0);
     }
 

@@ -19,7 +19,7 @@ import java.util.zip.CRC32C;
  * sync; from the first that is missing on, nothing was ever acknowledged. Whether it is so is seen by the blocks behind it: each says
  * which ones were certain to be on disk when it was written.
  */
-final class Remains {
+final class JournalRecovery {
 
     private static final int PIECE_BYTES = 64 << 10;
 
@@ -41,7 +41,7 @@ final class Remains {
     /** All blocks before it were once on the disk. */
     private long certain;
 
-    private Remains(Folder folder, long position) {
+    private JournalRecovery(Folder folder, long position) {
         this.folder = folder;
         this.position = position;
     }
@@ -50,26 +50,26 @@ final class Remains {
      * @param lengths the files that must be there, with their least lengths
      * @param position where the entries begin that are not at home
      */
-    static Remains read(Folder folder, Map<String, Long> lengths, long position) throws IOException {
-        Remains remains = new Remains(folder, position);
+    static JournalRecovery read(Folder folder, Map<String, Long> lengths, long position) throws IOException {
+        JournalRecovery recovery = new JournalRecovery(folder, position);
         List<String> files = folder.names();
         for (String file : lengths.keySet()) {
             if (!files.contains(file)) {
-                remains.fault(file, "is missing");
+                recovery.fault(file, "is missing");
             }
         }
         for (String file : files) {
-            remains.isEmpty = false;
+            recovery.isEmpty = false;
             try (Sheet sheet = folder.open(file)) {
-                long length = remains.read(file, sheet);
+                long length = recovery.read(file, sheet);
                 if (length < lengths.getOrDefault(file, 0L)) {
-                    remains.fault(file, "is truncated: it has " + length + " of " + lengths.get(file) + " bytes");
+                    recovery.fault(file, "is truncated: it has " + length + " of " + lengths.get(file) + " bytes");
                 }
             }
         }
-        remains.runs.sort(Comparator.comparingLong(Run::first));
-        remains.findForgottenBlock();
-        return remains;
+        recovery.runs.sort(Comparator.comparingLong(Run::first));
+        recovery.findForgottenBlock();
+        return recovery;
     }
 
     /** Returns the length of the file. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 @Tag("slow")
-class FailoverWorldTest {
+class FailoverRunTest {
     private final ThresholdCoverage coverage = new ThresholdCoverage();
 
     @BeforeAll
@@ -24,14 +24,14 @@ class FailoverWorldTest {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 
-    private FailoverWorld.Report run(long seed, Ablation ablation) {
-        return FailoverWorld.run(seed, ablation, coverage, line -> {});
+    private FailoverRun.Report run(long seed, Ablation ablation) {
+        return FailoverRun.run(seed, ablation, coverage, line -> {});
     }
 
     private Set<String> eventsOfIntactRuns(long firstSeed, long lastSeed) {
         Set<String> events = new TreeSet<>();
         for (long seed = firstSeed; seed <= lastSeed; seed++) {
-            FailoverWorld.Report report = run(seed, Ablation.NONE);
+            FailoverRun.Report report = run(seed, Ablation.NONE);
             if (report.violation() != null) {
                 throw new AssertionError(String.join("\n", report.trace()) + "\n" + report, report.violation());
             }

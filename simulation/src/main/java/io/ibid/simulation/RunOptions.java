@@ -3,59 +3,59 @@ package io.ibid.simulation;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
-import io.ibid.simulation.scenario.WorldPlan;
+import io.ibid.simulation.scenario.RunPlan;
 import java.util.SplittableRandom;
 
 /**
- * What is chosen for a world; its seed says all the rest. Immutable.
+ * What is chosen for a run; its seed says all the rest. Immutable.
  *
  * @param peers how many; 0: as many as the seed says
  * @param ablation rules to leave out
  * @param isStormy whether faults are aimed at the moments in which peers are in the middle of something
- * @param thresholds which worlds get tiny thresholds
+ * @param thresholds which runs get tiny thresholds
  * @param shopPercent of the storms have logins and attachments
  */
-public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds, int shopPercent) {
+public record RunOptions(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds, int shopPercent) {
 
     private static final int SHOP_PERCENT = 25;
-    /** The values that thresholds have. Worlds with tiny ones also restore folders from backups. */
+    /** The values that thresholds have. Runs with tiny ones also restore folders from backups. */
     public enum Thresholds {
-        /** The values of production in every world. */
+        /** The values of production in every run. */
         PRODUCTION,
-        /** Tiny values, drawn from the seed, in every world. */
+        /** Tiny values, drawn from the seed, in every run. */
         TINY,
         /** Tiny values for odd seeds. */
         MIXED
     }
 
     /** With the usual share of shops. */
-    public Climate(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds) {
+    public RunOptions(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds) {
         this(peers, ablation, isStormy, thresholds, SHOP_PERCENT);
     }
 
     /** With the thresholds of production. */
-    public Climate(int peers, Ablation ablation, boolean isStormy) {
+    public RunOptions(int peers, Ablation ablation, boolean isStormy) {
         this(peers, ablation, isStormy, Thresholds.PRODUCTION);
     }
 
     /** Every rule is in place, and things go wrong at any time. */
-    public static final Climate USUAL = new Climate(0, Ablation.NONE, false);
+    public static final RunOptions USUAL = new RunOptions(0, Ablation.NONE, false);
 
     /** Every rule is in place, and things go wrong at the worst time. */
-    public static final Climate STORMY = new Climate(0, Ablation.NONE, true);
+    public static final RunOptions STORMY = new RunOptions(0, Ablation.NONE, true);
 
-    /** The same with tiny thresholds in every world. */
-    public Climate tiny() {
-        return new Climate(peers, ablation, isStormy, Thresholds.TINY, shopPercent);
+    /** The same with tiny thresholds in every run. */
+    public RunOptions tiny() {
+        return new RunOptions(peers, ablation, isStormy, Thresholds.TINY, shopPercent);
     }
 
-    /** The same with a shop's storm in every world. */
-    public Climate inShops() {
-        return new Climate(peers, ablation, true, thresholds, 100);
+    /** The same with a shop's storm in every run. */
+    public RunOptions inShops() {
+        return new RunOptions(peers, ablation, true, thresholds, 100);
     }
 
-    WorldPlan plan(long seed) {
-        WorldPlan plan = untuned(seed);
+    RunPlan plan(long seed) {
+        RunPlan plan = untuned(seed);
         boolean isTiny = thresholds == Thresholds.TINY || (thresholds == Thresholds.MIXED && seed % 2 != 0);
         return isTiny
                 ? plan.with(plan.machine().withSmallBatches(new SplittableRandom(seed)))
@@ -63,16 +63,16 @@ public record Climate(int peers, Ablation ablation, boolean isStormy, Thresholds
                 : plan;
     }
 
-    private WorldPlan untuned(long seed) {
+    private RunPlan untuned(long seed) {
         if (!isStormy) {
-            return WorldPlan.of(seed, peers, ablation);
+            return RunPlan.of(seed, peers, ablation);
         }
         return new SplittableRandom(seed * 61 + 5).nextInt(100) < shopPercent
-                ? WorldPlan.ofShop(seed, peers)
-                : WorldPlan.ofStorm(seed, peers, ablation);
+                ? RunPlan.ofShop(seed, peers)
+                : RunPlan.ofStorm(seed, peers, ablation);
     }
 
-    /** Anti-entropy runs every few seconds in a fifth of the worlds. */
+    /** Anti-entropy runs every few seconds in a fifth of the runs. */
     private static Tuning tuning(long seed) {
         Tuning tiny = Tuning.tiny(seed);
         return seed % 5 == 0

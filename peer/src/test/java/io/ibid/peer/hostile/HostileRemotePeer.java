@@ -30,8 +30,8 @@ import java.util.List;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** A partner that knows the protocol and says whatever a test makes it say, over a socket. Confined to one thread. */
-final class HostilePartner implements AutoCloseable {
+/** A remote peer that knows the protocol and says whatever a test makes it say, over a socket. Confined to one thread. */
+final class HostileRemotePeer implements AutoCloseable {
     private static final int READ_TIMEOUT_MS = 20_000;
 
     private final Socket socket;
@@ -46,8 +46,8 @@ final class HostilePartner implements AutoCloseable {
     private final FrameWriter writer = new FrameWriter(hlc);
     private long lane;
 
-    /** @param number tells partners apart */
-    HostilePartner(String address, int number) throws IOException {
+    /** @param number tells remote peers apart */
+    HostileRemotePeer(String address, int number) throws IOException {
         int colon = address.lastIndexOf(':');
         socket = new Socket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
         socket.setSoTimeout(READ_TIMEOUT_MS);
@@ -64,7 +64,7 @@ final class HostilePartner implements AutoCloseable {
     }
 
     /** Greets as an honest peer would. */
-    HostilePartner greet() throws IOException {
+    HostileRemotePeer greet() throws IOException {
         say(new Message.Hello(
                 Message.Hello.PROTOCOL,
                 HostilePeersTest.DATABASE,
@@ -82,7 +82,7 @@ final class HostilePartner implements AutoCloseable {
     }
 
     /** Greets, wants everything in the collection, and opens its own lane. */
-    HostilePartner open() throws IOException {
+    HostileRemotePeer open() throws IOException {
         greet();
         Message.Query all = new Message.Query(
                 1, "SELECT * FROM `" + HostilePeersTest.COLLECTION + "`", Value.Struct.EMPTY, Message.Position.NONE);

@@ -8,8 +8,8 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import org.jspecify.annotations.Nullable;
 
-/** The documents in a range of ids that a transaction has touched, as they were when the walk was opened. One thread. */
-final class PendingWalk implements AutoCloseable {
+/** The documents in a range of ids that a transaction has touched, as they were when the scan was opened. One thread. */
+final class PendingScan implements AutoCloseable {
 
     /** @param record what the transaction has made of the document; null: it is gone */
     record Written(DocumentKey key, @Nullable Record record) {}
@@ -20,7 +20,7 @@ final class PendingWalk implements AutoCloseable {
     private final Cursor cursor;
 
     /** @param range not empty */
-    PendingWalk(PendingStorage storage, Image image, String collection, IdRange range, boolean reverse) {
+    PendingScan(PendingStorage storage, Image image, String collection, IdRange range, boolean reverse) {
         this.storage = storage;
         this.image = image;
         this.snapshot = storage.snapshot();

@@ -8,7 +8,7 @@ import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.oracle.ClusterOracle;
 import io.ibid.simulation.population.Population;
-import io.ibid.simulation.population.Wish;
+import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.workload.Backlog;
 import io.ibid.simulation.workload.Traffic;
 import java.util.Collections;
@@ -19,16 +19,16 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one seed makes of a world. Each seed draws everything anew, so that many seeds together meet what no plan would have thought of.
+ * What one seed makes of a run. Each seed draws everything anew, so that many seeds together meet what no plan would have thought of.
  * Immutable.
  *
  * @param ablation rules to leave out
  * @param stepsMax how many things happen at most
  * @param absent peers that never come, to see whether it goes wrong without them too
- * @param schedule what happens instead of chance, where chance would hardly lead; null in most worlds
+ * @param schedule what happens instead of chance, where chance would hardly lead; null in most runs
  * @param tuning the thresholds of all peers; null for those of production
  */
-public record WorldPlan(
+public record RunPlan(
         long seed,
         Ablation ablation,
         Population population,
@@ -60,8 +60,8 @@ public record WorldPlan(
     /** The time for one HELD request, whose answers wait for the disk. */
     private static final long HELD_REQUEST_MS = 500;
 
-    /** A world in which everything happens that is planned. */
-    public WorldPlan(long seed, Ablation ablation, Population population, Machine machine, Traffic traffic) {
+    /** A run in which everything happens that is planned. */
+    public RunPlan(long seed, Ablation ablation, Population population, Machine machine, Traffic traffic) {
         this(
                 seed,
                 ablation,
@@ -75,14 +75,14 @@ public record WorldPlan(
                 null);
     }
 
-    /** The same world on other machines. */
-    public WorldPlan with(Machine other) {
-        return new WorldPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, kind, tuning);
+    /** The same run on other machines. */
+    public RunPlan with(Machine other) {
+        return new RunPlan(seed, ablation, population, other, traffic, stepsMax, absent, schedule, kind, tuning);
     }
 
-    /** The same world under other thresholds. */
-    public WorldPlan with(Tuning other) {
-        return new WorldPlan(
+    /** The same run under other thresholds. */
+    public RunPlan with(Tuning other) {
+        return new RunPlan(
                 seed,
                 ablation,
                 population,
@@ -108,28 +108,28 @@ public record WorldPlan(
         return kept;
     }
 
-    /** The same world, in a {@code Storm}. */
-    WorldPlan stormy() {
-        return new WorldPlan(
+    /** The same run, in a {@code Storm}. */
+    RunPlan stormy() {
+        return new RunPlan(
                 seed, ablation, population, machine, traffic, stepsMax, absent, schedule, Kind.STORM, tuning);
     }
 
-    /** The same world, in which a peer never comes. */
-    WorldPlan without(int peer) {
+    /** The same run, in which a peer never comes. */
+    RunPlan without(int peer) {
         return only(stepsMax, new TreeSet<>(List.of(peer)));
     }
 
-    /** The same world, with less in it. */
-    public WorldPlan only(long steps, SortedSet<Integer> without) {
-        return new WorldPlan(seed, ablation, population, machine, traffic, steps, without, schedule, kind, tuning);
+    /** The same run, with less in it. */
+    public RunPlan only(long steps, SortedSet<Integer> without) {
+        return new RunPlan(seed, ablation, population, machine, traffic, steps, without, schedule, kind, tuning);
     }
 
     /**
-     * The world of a seed.
+     * The run of a seed.
      *
      * @param peers how many; 0: 10 to 30, and now and then only 3 to 9
      */
-    public static WorldPlan of(long seed, int peers, Ablation ablation) {
+    public static RunPlan of(long seed, int peers, Ablation ablation) {
         if (!ablation.switches().isEmpty()) {
             return Bias.plan(seed, peers, ablation, ablation);
         }
@@ -138,29 +138,29 @@ public record WorldPlan(
         int count = peers > 0 ? peers : drawn;
         Traffic traffic = Traffic.draw(random, count);
         Population population = Population.draw(random, count, traffic.collections(), traffic.tenants());
-        return new WorldPlan(seed, ablation, population, Machine.draw(random), traffic);
+        return new RunPlan(seed, ablation, population, Machine.draw(random), traffic);
     }
 
     /** Few peers with many documents, on machines where everything takes long and comes in small pieces. */
-    public static WorldPlan ofStorm(long seed, int peers, Ablation ablation) {
+    public static RunPlan ofStorm(long seed, int peers, Ablation ablation) {
         SplittableRandom random = new SplittableRandom(seed * 31 + 18);
         boolean isHectic = random.nextBoolean();
         int drawn = random.nextInt(2, isHectic ? 4 : 6);
         Traffic traffic = isHectic ? Traffic.hectic(random) : Traffic.sparse(random);
         Population population =
                 Population.draw(random, peers > 0 ? peers : drawn, traffic.collections(), traffic.tenants());
-        return new WorldPlan(seed, ablation, population, Machine.cramped(random), traffic).stormy();
+        return new RunPlan(seed, ablation, population, Machine.cramped(random), traffic).stormy();
     }
 
-    /** A server and a few devices with changing users. Half of these worlds end with a {@link Backlog}. */
-    public static WorldPlan ofShop(long seed, int peers) {
+    /** A server and a few devices with changing users. Half of these runs end with a {@link Backlog}. */
+    public static RunPlan ofShop(long seed, int peers) {
         SplittableRandom random = new SplittableRandom(seed * 31 + 19);
         int drawn = random.nextInt(2, 5);
         Traffic traffic = Traffic.ofShop(random);
-        List<Wish> common = random.nextBoolean() ? List.of(Backlog.SUBSCRIPTION) : List.of();
+        List<SimulatedQuery> common = random.nextBoolean() ? List.of(Backlog.SUBSCRIPTION) : List.of();
         Population population = Population.ofShop(random, peers > 0 ? peers : drawn, traffic.collections(), common);
         Machine machine = Machine.cramped(random).slow(random.nextLong(5_000, 50_000));
-        return new WorldPlan(
+        return new RunPlan(
                 seed,
                 Ablation.NONE,
                 population,
@@ -182,7 +182,7 @@ public record WorldPlan(
     }
 
     public boolean endsWithBacklog() {
-        return population.wishes().getFirst().contains(Backlog.SUBSCRIPTION);
+        return population.queries().getFirst().contains(Backlog.SUBSCRIPTION);
     }
 
     /** So many peers that not everything can be looked at. */
@@ -190,12 +190,12 @@ public record WorldPlan(
         return peers() > CROWD;
     }
 
-    /** Whether folders are put back to backups by chance: in a third of the worlds that have thresholds of their own. */
+    /** Whether folders are put back to backups by chance: in a third of the runs that have thresholds of their own. */
     public boolean restoresFolders() {
         return tuning != null && seed % 3 == 0;
     }
 
-    /** In a quarter of the random worlds, about half of the peers pass for an earlier release. */
+    /** In a quarter of the random runs, about half of the peers pass for an earlier release. */
     public Release release(int peer) {
         if (schedule != null || !ablation.switches().isEmpty() || new SplittableRandom(seed * 59 + 3).nextInt(4) != 0) {
             return Release.CURRENT;
@@ -224,7 +224,7 @@ public record WorldPlan(
     }
 
     public ClusterOracle.Conditions conditions() {
-        boolean changesSubscriptions = isStormy() || traffic.wishesPerSecond() > Traffic.NEVER;
+        boolean changesSubscriptions = isStormy() || traffic.subscriptionChangesPerSecond() > Traffic.NEVER;
         return new ClusterOracle.Conditions(
                 population, machine, absent, schedule != null, changesSubscriptions, isShop());
     }

@@ -21,14 +21,15 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tenant whose documents; of no meaning for the whole collection
  */
-public record Wish(String collection, int tenant, Form form) implements Comparable<Wish> {
+public record SimulatedQuery(String collection, int tenant, Form form) implements Comparable<SimulatedQuery> {
     public static final String TENANT_FIELD = "tenant";
     public static final String KIND_FIELD = "kind";
     public static final int KINDS = 2;
 
     private static final SlotKey KIND = new SlotKey(Path.of(KIND_FIELD), FieldType.REGISTER);
-    private static final Comparator<Wish> ORDER =
-            Comparator.comparing(Wish::collection).thenComparing(Wish::tenant).thenComparing(Wish::form);
+    private static final Comparator<SimulatedQuery> ORDER = Comparator.comparing(SimulatedQuery::collection)
+            .thenComparing(SimulatedQuery::tenant)
+            .thenComparing(SimulatedQuery::form);
 
     /** How the part is selected. */
     public enum Form {
@@ -41,8 +42,8 @@ public record Wish(String collection, int tenant, Form form) implements Comparab
         MUTABLE
     }
 
-    public static Wish whole(String collection) {
-        return new Wish(collection, 0, Form.WHOLE);
+    public static SimulatedQuery whole(String collection) {
+        return new SimulatedQuery(collection, 0, Form.WHOLE);
     }
 
     /** The subscription as an app writes it. */
@@ -98,8 +99,8 @@ public record Wish(String collection, int tenant, Form form) implements Comparab
         return collection.equals(key.collection()) && (isWhole() || (!isMutable() && tenantOf(key) == tenant));
     }
 
-    /** Whether everything that the other one wishes belongs to this one as well. */
-    public boolean covers(Wish other) {
+    /** Whether everything that the other one subscriptions belongs to this one as well. */
+    public boolean covers(SimulatedQuery other) {
         return collection.equals(other.collection)
                 && (isWhole() || (!isMutable() && !other.isMutable() && !other.isWhole() && tenant == other.tenant));
     }
@@ -115,7 +116,7 @@ public record Wish(String collection, int tenant, Form form) implements Comparab
     }
 
     @Override
-    public int compareTo(Wish other) {
+    public int compareTo(SimulatedQuery other) {
         return ORDER.compare(this, other);
     }
 

@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * must recover by itself. At last the log loses records, which every replica must notice. docs/internals/replication.md lists the
  * invariants C1 to C6.
  */
-public final class FailoverWorld {
+public final class FailoverRun {
     private static final int SERVERS = 3;
     private static final long FAULTS_US = 60_000_000;
     private static final long RECOVERY_US = 300_000_000;
@@ -76,18 +76,18 @@ public final class FailoverWorld {
     private final FailoverFaults faults;
     private final Database device;
 
-    private FailoverWorld(long seed, Ablation ablation, Consumer<String> listener) {
+    private FailoverRun(long seed, Ablation ablation, Consumer<String> listener) {
         this.random = new SplittableRandom(seed);
         this.trace = new Trace(time, listener);
         this.log = new SimulatedLog(time, random.split());
         SimulatedNetwork network = new SimulatedNetwork(time, random.split(), 5_000, 1L << 40);
         long batchBytes = random.nextBoolean() ? random.nextLong(1_000, 10_000) : Long.MAX_VALUE;
-        Surroundings world = new Surroundings(time, random.split(), log, network, ablation, batchBytes, this::note);
+        Surroundings run = new Surroundings(time, random.split(), log, network, ablation, batchBytes, this::note);
         this.servers = IntStream.range(0, SERVERS)
-                .mapToObj(number -> new SimulatedServer(world, "server-" + number))
+                .mapToObj(number -> new SimulatedServer(run, "server-" + number))
                 .toList();
-        this.clients = new Clients(world, servers);
-        this.faults = new FailoverFaults(world, servers);
+        this.clients = new Clients(run, servers);
+        this.faults = new FailoverFaults(run, servers);
         Machine machine = Machine.quick(8 << 20, 1 << 20, 256 << 20);
         this.device = new SimulatedPeer(
                         time, network, machine, ablation, random.split(), 0, false, SimulatedPeer.DATABASE)
@@ -104,7 +104,7 @@ public final class FailoverWorld {
         Tuning tuning = (seed % 2 == 0 ? Tuning.production() : Tuning.tiny(seed))
                 .with(ReplicationThreshold.LOG_FRAGMENT_BYTES, 100 + Math.floorMod(seed * 131, 900))
                 .recordingTo(coverage);
-        return WorldTuning.run(tuning, () -> new FailoverWorld(seed, ablation, listener).play(seed));
+        return RunTuning.run(tuning, () -> new FailoverRun(seed, ablation, listener).play(seed));
     }
 
     private Report play(long seed) {
@@ -204,7 +204,7 @@ public final class FailoverWorld {
         servers.forEach(SimulatedServer::start);
         servers.forEach(SimulatedServer::lead);
         await("every replica refuses the log", () -> servers.stream().allMatch(server -> server.refusal() != null));
-        if (!servers.stream().map(FailoverWorld::entries).allMatch(before::equals)) {
+        if (!servers.stream().map(FailoverRun::entries).allMatch(before::equals)) {
             throw new Violation("C4", "a store has changed although its log had lost records");
         }
     }

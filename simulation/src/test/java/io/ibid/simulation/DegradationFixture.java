@@ -6,8 +6,8 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.List;
 
-/** What the scenes about documents that do not sync have in common. */
-class DegradationScene extends SessionScene {
+/** What the scenarios about documents that do not sync have in common. */
+class DegradationFixture extends SessionFixture {
     static final long HOUR_MS = 3_600_000;
     static final long YEARS_MS = 3 * 365 * 24 * HOUR_MS;
 

@@ -7,29 +7,29 @@ import org.jspecify.annotations.Nullable;
  * The way between a value and the API's class for it, which live in different packages. That class installs the door when it is
  * initialized, so that neither its constructor nor its content has to be public.
  */
-public abstract class ValueDoor {
-    private static volatile @Nullable ValueDoor installed;
+public abstract class ValueAccessor {
+    private static volatile @Nullable ValueAccessor installed;
 
-    protected ValueDoor() {}
+    protected ValueAccessor() {}
 
     /** Called once, by the class that the door opens. */
-    public static void install(ValueDoor door) {
-        installed = door;
+    public static void install(ValueAccessor accessor) {
+        installed = accessor;
     }
 
     /** The value in an object of the API, null for any other object. */
     static @Nullable Value contentOf(@Nullable Object object) {
-        ValueDoor door = installed;
-        return door == null || object == null ? null : door.content(object);
+        ValueAccessor accessor = installed;
+        return accessor == null || object == null ? null : accessor.content(object);
     }
 
     /** The API's object for a value; only after its class was initialized. */
     public static Object wrapped(Value value) {
-        ValueDoor door = installed;
-        if (door == null) {
+        ValueAccessor accessor = installed;
+        if (accessor == null) {
             throw new AssertionError("the class of the API was not initialized");
         }
-        return door.wrap(value);
+        return accessor.wrap(value);
     }
 
     protected abstract @Nullable Value content(Object object);

@@ -7,13 +7,13 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteReader;
 
-/** Checks what is kept about partners: resume tokens and acknowledgements. One use. */
-final class PartnerCheck {
+/** Checks what is kept about remote peers: resume tokens and acknowledgements. One use. */
+final class RemotePeerCheck {
 
     private final Check check;
     private final Image image;
 
-    PartnerCheck(Check check, Image image) {
+    RemotePeerCheck(Check check, Image image) {
         this.check = check;
         this.image = image;
     }
@@ -33,13 +33,13 @@ final class PartnerCheck {
         ByteReader in = Keys.reader(key);
         switch (in.u8()) {
             case Keys.ACKNOWLEDGED -> acknowledged(key, in, value);
-            case Keys.ECHO -> echo(key, value);
+            case Keys.REPAIR -> repair(key, value);
             case Keys.REFUSAL_REPORT -> Acknowledgement.readRefusalReport(value);
             default -> check.add("acknowledgements", key, "its kind is unknown");
         }
     }
 
-    private void echo(byte[] key, byte[] value) {
+    private void repair(byte[] key, byte[] value) {
         image.documentKey(key, 2 + StoreId.LENGTH);
         long commit = new ByteReader(value).varint();
         check.expect(

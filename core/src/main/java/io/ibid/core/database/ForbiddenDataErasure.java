@@ -15,11 +15,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 /** Erases evicted documents that this device's login may not read from the files, and deletes the contents of such copies. Stateless. */
-final class ForbiddenRemains {
+final class ForbiddenDataErasure {
     /** The tables besides the documents' own that may have held their values. */
     private static final List<Byte> TABLES = List.of(Keys.INDEX_ENTRIES, RetainedKeys.TABLE, Keys.EVICTED, Keys.PARTS);
 
-    private ForbiddenRemains() {}
+    private ForbiddenDataErasure() {}
 
     /** The release of a retained copy counts as an eviction too. */
     static void eraseAfter(Commit commit, Permissions login, Storage storage, Attachments attachments) {

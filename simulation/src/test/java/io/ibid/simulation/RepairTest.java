@@ -11,8 +11,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A partner that shows an older version than ours gets ours, even if the link or the process dies between. */
-class EchoTest extends SessionScene {
+/** A remote peer that shows an older version than ours gets ours, even if the link or the process dies between. */
+class RepairTest extends SessionFixture {
     private static final String BLUE = "SELECT * FROM `cars` WHERE `cars`.`color` = 'blue'";
 
     private static StoreId storeId(SimulatedPeer peer) {
@@ -21,9 +21,9 @@ class EchoTest extends SessionScene {
         }
     }
 
-    private static int owed(SimulatedPeer peer, StoreId partner) {
+    private static int owed(SimulatedPeer peer, StoreId remote) {
         try (Published state = Lab.process(peer).database().published()) {
-            return state.owed(partner, Integer.MAX_VALUE).size();
+            return state.repairs(remote, Integer.MAX_VALUE).size();
         }
     }
 

@@ -15,21 +15,21 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** Peers that write, sync and fail in virtual time: nothing may be lost, half visible, out of order or different in the end. */
-class WorldTest {
+class SimulationRunTest {
 
-    /** Failing disks are what these worlds are made of; their log would fill pages. */
+    /** Failing disks are what these runs are made of; their log would fill pages. */
     @BeforeAll
     static void be_quiet() {
         ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
     }
 
-    private static List<World.Report> run(long first, long last) {
-        return run(first, last, Climate.USUAL);
+    private static List<SimulationRun.Report> run(long first, long last) {
+        return run(first, last, RunOptions.USUAL);
     }
 
-    private static List<World.Report> run(long first, long last, Climate climate) {
-        List<World.Report> reports = new ArrayList<>();
-        Worlds.run(first, last, climate, 0, report -> {
+    private static List<SimulationRun.Report> run(long first, long last, RunOptions options) {
+        List<SimulationRun.Report> reports = new ArrayList<>();
+        SimulationRuns.run(first, last, options, 0, report -> {
             if (report.violation() != null) {
                 fail(report + "\n" + String.join("\n", report.trace()), report.violation());
             }
@@ -40,9 +40,9 @@ class WorldTest {
 
     @Test
     @Tag("slow")
-    void two_hundred_worlds_keep_every_promise_and_a_seed_is_one_run() {
-        List<World.Report> reports = run(0, 199);
-        assertThat(reports).extracting(World.Report::traceHash).doesNotHaveDuplicates();
+    void two_hundred_runs_keep_every_promise_and_a_seed_is_one_run() {
+        List<SimulationRun.Report> reports = run(0, 199);
+        assertThat(reports).extracting(SimulationRun.Report::traceHash).doesNotHaveDuplicates();
         assertThat(run(0, 9)).isEqualTo(reports.subList(0, 10));
     }
 
@@ -50,13 +50,13 @@ class WorldTest {
     @Test
     @Tag("slow")
     void worlds_with_tiny_thresholds_and_restored_folders_keep_every_promise() {
-        run(0, 29, Climate.USUAL.tiny());
+        run(0, 29, RunOptions.USUAL.tiny());
     }
 
     @Test
     @Tag("slow")
     void a_hundred_storms_break_no_promise() {
-        run(0, 99, Climate.STORMY);
+        run(0, 99, RunOptions.STORMY);
     }
 
     /** A seed changes its meaning with the code, so whatever this finds becomes a directed test. */
@@ -66,14 +66,14 @@ class WorldTest {
         long first = Long.getLong("ibid.firstStorm", new SplittableRandom().nextLong(1_000_000_000));
         long last = first + Long.getLong("ibid.storms", 5_000) - 1;
         System.out.println("fresh storms: ./ibid simulate --storm --thresholds tiny --seeds " + first + ".." + last);
-        run(first, last, Climate.STORMY.tiny());
+        run(first, last, RunOptions.STORMY.tiny());
     }
 
     @Test
     @Tag("long")
-    void thousands_of_worlds_keep_every_promise() {
+    void thousands_of_runs_keep_every_promise() {
         run(200, Long.getLong("ibid.seeds", 5_200));
-        run(100, 5_000, Climate.STORMY);
+        run(100, 5_000, RunOptions.STORMY);
     }
 
     /** Byte for byte, the numbers of commits and the times included. */
@@ -81,20 +81,21 @@ class WorldTest {
     void a_trace_is_repeated() {
         List<String> one = new ArrayList<>();
         List<String> other = new ArrayList<>();
-        World.run(4, Climate.STORMY, one::add);
-        World.run(4, Climate.STORMY, other::add);
+        SimulationRun.run(4, RunOptions.STORMY, one::add);
+        SimulationRun.run(4, RunOptions.STORMY, other::add);
         assertThat(one).hasSizeGreaterThan(100).isEqualTo(other);
     }
 
     @Test
-    void a_world_that_goes_wrong_is_found_again_in_a_smaller_one() {
+    void a_run_that_goes_wrong_is_found_again_in_a_smaller_one() {
         for (long seed = 0; seed < 20; seed++) {
-            World.Report small =
-                    Shrinking.shrink(seed, new Climate(0, Ablation.of(Ablation.Switch.HALFUNIT), false), line -> {});
+            SimulationRun.Report small =
+                    Shrinking.shrink(seed, new RunOptions(0, Ablation.of(Ablation.Switch.HALFUNIT), false), line -> {});
             if (small != null) {
                 assertThat(small.violation()).isNotNull();
                 assertThat(small.steps())
-                        .isLessThan(World.run(Climate.USUAL.plan(seed)).steps());
+                        .isLessThan(
+                                SimulationRun.run(RunOptions.USUAL.plan(seed)).steps());
                 return;
             }
         }

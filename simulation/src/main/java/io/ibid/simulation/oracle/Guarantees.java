@@ -9,8 +9,8 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.Rights;
+import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.User;
-import io.ibid.simulation.population.Wish;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
@@ -25,20 +25,20 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is promised to whom, computed from what the world has done. Of a database it believes only which subscriptions it calls complete.
+ * What is promised to whom, computed from what the run has done. Of a database it believes only which subscriptions it calls complete.
  *
  * <p>Causal order holds for a peer on documents that it has wanted from the beginning, when either everybody else has wanted them from the
  * beginning too, or the peers form a tree in which nobody wants or writes what the peer above does not want. Everywhere else only
  * agreement in the end is promised, between neighbours.
  *
  * <p>A collection whose scope was ever restricted is left out of the order. Evictions and restores exempt single peers for a while: see
- * {@link Gaps}. A first download may be overtaken by a subscription that is made while it runs: then it counts as the later one.
+ * {@link Gaps}. A first backfill may be overtaken by a subscription that is made while it runs: then it counts as the later one.
  */
-public final class Claims {
+public final class Guarantees {
     private final Population population;
-    private BiPredicate<Integer, Wish> isComplete = (peer, wish) -> true;
-    private final List<TreeSet<Wish>> always = new ArrayList<>();
-    private final List<TreeSet<Wish>> wished = new ArrayList<>();
+    private BiPredicate<Integer, SimulatedQuery> isComplete = (peer, query) -> true;
+    private final List<TreeSet<SimulatedQuery>> always = new ArrayList<>();
+    private final List<TreeSet<SimulatedQuery>> subscribed = new ArrayList<>();
     private final List<SyncScopes> scopes = new ArrayList<>();
     /** By peer: its users so far, the present one last. */
     private final Map<Integer, List<User>> users = new TreeMap<>();
@@ -60,62 +60,62 @@ public final class Claims {
     private final TreeSet<String> ownKinds = new TreeSet<>();
     private final TreeMap<DocumentKey, Boolean> wantedByAll = new TreeMap<>();
 
-    /** Peers that have had their first wishes complete by somebody, and those that wished for more before that. */
+    /** Peers that have had their first subscriptions complete by somebody, and those that wished for more before that. */
     private final BitSet settled = new BitSet();
 
     private final BitSet hasty = new BitSet();
-    private final TreeSet<Wish> overtaken = new TreeSet<>();
+    private final TreeSet<SimulatedQuery> overtaken = new TreeSet<>();
 
-    public Claims(Population population) {
+    public Guarantees(Population population) {
         this.population = population;
-        for (SortedSet<Wish> wishes : population.wishes()) {
-            always.add(new TreeSet<>(wishes));
-            wished.add(new TreeSet<>(wishes));
+        for (SortedSet<SimulatedQuery> queries : population.queries()) {
+            always.add(new TreeSet<>(queries));
+            subscribed.add(new TreeSet<>(queries));
             scopes.add(new SyncScopes(new TreeMap<>()));
         }
     }
 
     /**
-     * Downloads are shown before they have ended in this world: order is promised only for what a peer tells its users to be complete.
+     * Backfills are shown before they have ended in this run: order is promised only for what a peer tells its users to be complete.
      *
      * @param saysIt whether it says so of a subscription now
      */
-    public void believe(BiPredicate<Integer, Wish> saysIt) {
+    public void believe(BiPredicate<Integer, SimulatedQuery> saysIt) {
         isComplete = saysIt;
     }
 
     // ---- what happens
 
     /** The subscription is complete, and must stay in order even if the peer meets somebody now who has to complete it first. */
-    public void completed(int peer, Wish wish) {
-        completed.add(peer + " " + wish);
+    public void completed(int peer, SimulatedQuery query) {
+        completed.add(peer + " " + query);
     }
 
-    private boolean isHeldToOrder(int peer, Wish wish) {
-        return completed.contains(peer + " " + wish) || isComplete.test(peer, wish);
+    private boolean isHeldToOrder(int peer, SimulatedQuery query) {
+        return completed.contains(peer + " " + query) || isComplete.test(peer, query);
     }
 
-    public void added(int peer, Wish wish) {
-        wished.get(peer).add(wish);
+    public void added(int peer, SimulatedQuery query) {
+        subscribed.get(peer).add(query);
         if (!settled.get(peer)) {
             hasty.set(peer);
         }
     }
 
-    /** The peer shows what one supplier has of some wishes, completely or in part. */
-    void supplied(int peer, Set<Wish> complete, Set<Wish> inPart) {
+    /** The peer shows what one sender has of some subscriptions, completely or in part. */
+    void supplied(int peer, Set<SimulatedQuery> complete, Set<SimulatedQuery> inPart) {
         if (complete.containsAll(always.get(peer))) {
             settled.set(peer);
         } else if (hasty.get(peer)) {
             always.get(peer).stream()
-                    .filter(wish -> !complete.contains(wish) && !inPart.contains(wish))
+                    .filter(query -> !complete.contains(query) && !inPart.contains(query))
                     .forEach(overtaken::add);
         }
     }
 
-    public void cancelled(int peer, Wish wish) {
-        wished.get(peer).remove(wish);
-        always.get(peer).remove(wish);
+    public void cancelled(int peer, SimulatedQuery query) {
+        subscribed.get(peer).remove(query);
+        always.get(peer).remove(query);
         wantedByAll.clear();
     }
 
@@ -181,7 +181,7 @@ public final class Claims {
         if (before == null || !isSelected(always.get(peer), before)) {
             blind.add(peer + " " + key);
         }
-        Dot kind = Wish.kindOf(delta.slots());
+        Dot kind = SimulatedQuery.kindOf(delta.slots());
         if (kind != null && (before == null || !before.vv().covers(kind))) {
             ownKinds.add(peer + " " + key + " " + kind);
         }
@@ -234,8 +234,8 @@ public final class Claims {
     /** Whether nobody may ever show anything without what it depends on. */
     boolean isAllInOrder() {
         boolean isEqual = always.stream()
-                .allMatch(wishes ->
-                        wishes.equals(always.getFirst()) && wishes.stream().allMatch(Wish::isWhole));
+                .allMatch(queries ->
+                        queries.equals(always.getFirst()) && queries.stream().allMatch(SimulatedQuery::isWhole));
         return isTimeKept
                 && !hasGoneBack
                 && users.isEmpty()
@@ -244,16 +244,16 @@ public final class Claims {
                 && scoped.isEmpty()
                 && untraced.isEmpty()
                 && overtaken.isEmpty()
-                && wished.stream().flatMap(Collection::stream).noneMatch(Wish::isMutable)
+                && subscribed.stream().flatMap(Collection::stream).noneMatch(SimulatedQuery::isMutable)
                 && (population.isShrinking() || isEqual)
-                && always.equals(wished)
-                && always.equals(population.wishes());
+                && always.equals(subscribed)
+                && always.equals(population.queries());
     }
 
     // ---- what is wanted now
 
-    public SortedSet<Wish> wished(int peer) {
-        return wished.get(peer);
+    public SortedSet<SimulatedQuery> subscribed(int peer) {
+        return subscribed.get(peer);
     }
 
     public SyncScopes scopes(int peer) {
@@ -268,17 +268,18 @@ public final class Claims {
 
     boolean subscribesTo(int peer, String collection) {
         return isServer(peer)
-                || wished(peer).stream().anyMatch(wish -> wish.collection().equals(collection));
+                || subscribed(peer).stream()
+                        .anyMatch(query -> query.collection().equals(collection));
     }
 
     /** The subscriptions that the peer has had from the start. */
-    SortedSet<Wish> always(int peer) {
+    SortedSet<SimulatedQuery> always(int peer) {
         return always.get(peer);
     }
 
-    static boolean selectsByKind(SortedSet<Wish> wishes, String collection) {
-        for (Wish wish : wishes) {
-            if (wish.isMutable() && wish.collection().equals(collection)) {
+    static boolean selectsByKind(SortedSet<SimulatedQuery> queries, String collection) {
+        for (SimulatedQuery query : queries) {
+            if (query.isMutable() && query.collection().equals(collection)) {
                 return true;
             }
         }
@@ -286,9 +287,9 @@ public final class Claims {
     }
 
     /** Whether a subscription selects the document: by its id, by the kind that it has at a sender, or in the receiver's own version. */
-    static boolean isWanted(SortedSet<Wish> wishes, DocumentKey key, Value kind, @Nullable Record own) {
-        for (Wish wish : wishes) {
-            if (wish.covers(key) || wish.selects(key, kind) || (own != null && wish.selects(own))) {
+    static boolean isWanted(SortedSet<SimulatedQuery> queries, DocumentKey key, Value kind, @Nullable Record own) {
+        for (SimulatedQuery query : queries) {
+            if (query.covers(key) || query.selects(key, kind) || (own != null && query.selects(own))) {
                 return true;
             }
         }
@@ -302,7 +303,12 @@ public final class Claims {
      * @param own the receiver's version
      */
     boolean isPromised(
-            int sender, int receiver, SortedSet<Wish> wishes, DocumentKey key, Value kind, @Nullable Record own) {
+            int sender,
+            int receiver,
+            SortedSet<SimulatedQuery> queries,
+            DocumentKey key,
+            Value kind,
+            @Nullable Record own) {
         if (wasScoped(sender, key.collection())
                 || hasEverLacked(sender, rights -> rights.mayWrite(key))
                 || hasEverLacked(receiver, rights -> rights.mayRead(key))
@@ -310,10 +316,10 @@ public final class Claims {
                 || outlived.contains(key)) {
             return false;
         }
-        return isIn(wishes, key)
-                || wishes.stream().anyMatch(wish -> wish.selects(key, kind))
+        return isIn(queries, key)
+                || queries.stream().anyMatch(query -> query.selects(key, kind))
                 || (own != null
-                        && isSelected(wishes, own)
+                        && isSelected(queries, own)
                         && isKnownToSender(receiver, own)
                         && !wasRolledBack(sender, key));
     }
@@ -322,7 +328,8 @@ public final class Claims {
     private boolean isKnownToSender(int receiver, Record own) {
         String held = receiver + " " + own.key();
         return !blind.contains(held)
-                && !ownKinds.contains(held + " " + Wish.kindOf(own.document().slots()));
+                && !ownKinds.contains(
+                        held + " " + SimulatedQuery.kindOf(own.document().slots()));
     }
 
     /** Whether no scope or permission has ever kept the document from anybody, and nobody may have purged its tombstone. */
@@ -334,7 +341,7 @@ public final class Claims {
     }
 
     private boolean isOvertaken(DocumentKey key) {
-        return overtaken.stream().anyMatch(wish -> wish.collection().equals(key.collection()));
+        return overtaken.stream().anyMatch(query -> query.collection().equals(key.collection()));
     }
 
     /** Whether the peer never shows anything without what of this document that depends on. */
@@ -342,63 +349,65 @@ public final class Claims {
         return isUnhindered(key)
                 && isIn(always.get(peer), key)
                 && !isOvertaken(key)
-                && always.get(peer).stream().anyMatch(wish -> wish.covers(key) && isHeldToOrder(peer, wish))
+                && always.get(peer).stream().anyMatch(query -> query.covers(key) && isHeldToOrder(peer, query))
                 && (population.isShrinking() ? isPassedOn(key) : isWantedByAll(key));
     }
 
     /** Whether everybody who wants something of the document gets all of it, and so can pass it on. */
     private boolean isPassedOn(DocumentKey key) {
         return always.stream()
-                .allMatch(wishes -> wishes.stream().noneMatch(wish -> wish.covers(key)) || isIn(wishes, key));
+                .allMatch(queries -> queries.stream().noneMatch(query -> query.covers(key)) || isIn(queries, key));
     }
 
     private boolean isWantedByAll(DocumentKey key) {
-        return wantedByAll.computeIfAbsent(key, wanted -> always.stream().allMatch(wishes -> isIn(wishes, wanted)));
+        return wantedByAll.computeIfAbsent(key, wanted -> always.stream().allMatch(queries -> isIn(queries, wanted)));
     }
 
     /**
-     * Likewise for a document that the peer holds, wants by its kind and did not bring into being itself: it has only one supplier, which takes the
-     * whole collection. Not while the kind is of the peer's own choice: until the supplier hears of it, the document may have left the query there.
+     * Likewise for a document that the peer holds, wants by its kind and did not bring into being itself: it has only one sender, which takes the
+     * whole collection. Not while the kind is of the peer's own choice: until the sender hears of it, the document may have left the query there.
      */
     boolean isInOrderWhileSelected(int peer, Record record) {
         DocumentKey key = record.key();
         return population.isShrinking()
                 && isUnhindered(key)
-                && always.get(peer).stream().anyMatch(wish -> wish.selects(record) && isComplete.test(peer, wish))
+                && always.get(peer).stream().anyMatch(query -> query.selects(record) && isComplete.test(peer, query))
                 && isPassedOn(key)
                 && !isOvertaken(key)
                 && isKnownToSender(peer, record);
     }
 
     /** Whether in the end the peer has all of the document that its neighbour has. */
-    boolean isOwed(int supplier, int receiver, DocumentKey key) {
-        return !locked.contains(key) && isOpen(supplier, receiver, key.collection()) && isIn(wished.get(receiver), key);
+    boolean isOwed(int sender, int receiver, DocumentKey key) {
+        return !locked.contains(key)
+                && isOpen(sender, receiver, key.collection())
+                && isIn(subscribed.get(receiver), key);
     }
 
     /**
      * Likewise, because of what the document is now. A receiver whose scope or login withholds its own writes may select a document by one of them,
      * which no sender knows.
      */
-    boolean isOwedWhileSelected(int supplier, int receiver, Record record) {
+    boolean isOwedWhileSelected(int sender, int receiver, Record record) {
         String collection = record.key().collection();
-        return isOpen(supplier, receiver, collection)
-                && isOpen(receiver, supplier, collection)
+        return isOpen(sender, receiver, collection)
+                && isOpen(receiver, sender, collection)
                 && user(receiver).rights().mayWrite(record.key())
-                && isSelected(wished.get(receiver), record);
+                && isSelected(subscribed.get(receiver), record);
     }
 
-    /** Whether the supplier's scope lets the collection pass to the receiver now. */
-    boolean isOpen(int supplier, int receiver, String collection) {
-        return scopes.get(supplier).of(collection).admits(population.servers().get(receiver));
+    /** Whether the sender's scope lets the collection pass to the receiver now. */
+    boolean isOpen(int sender, int receiver, String collection) {
+        return scopes.get(sender).of(collection).admits(population.servers().get(receiver));
     }
 
-    private static boolean isSelected(SortedSet<Wish> wishes, Record record) {
-        return wishes.stream().anyMatch(wish -> wish.selects(record));
+    private static boolean isSelected(SortedSet<SimulatedQuery> queries, Record record) {
+        return queries.stream().anyMatch(query -> query.selects(record));
     }
 
-    private boolean isIn(SortedSet<Wish> wishes, DocumentKey key) {
-        for (Wish wish : wishes) {
-            if (wish.covers(key) && (wish.form() != Wish.Form.FIELD || !untraced.contains(key))) {
+    private boolean isIn(SortedSet<SimulatedQuery> queries, DocumentKey key) {
+        for (SimulatedQuery query : queries) {
+            if (query.covers(key) && (query.form() != SimulatedQuery.Form.FIELD || !untraced.contains(key))) {
                 return true;
             }
         }

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Where the chunks of one fetch are put: a file, or memory while the content is small. Its bytes are read and written off the loop, by
  * several workers at once but each chunk by one; what is known of it is the loop's.
  */
-final class Landing implements AutoCloseable {
+final class PartialDownload implements AutoCloseable {
     final Shape shape;
     final Leaves leaves;
     /** To read only. */
@@ -29,7 +29,7 @@ final class Landing implements AutoCloseable {
     private final byte[] memory;
     private final BitSet savedPages = new BitSet();
 
-    private Landing(AttachmentId id, long length, byte[] root, Blobs.@Nullable Partial file) {
+    private PartialDownload(AttachmentId id, long length, byte[] root, Blobs.@Nullable Partial file) {
         this.id = id;
         this.shape = new Shape(length);
         this.leaves = new Leaves(shape);
@@ -38,12 +38,13 @@ final class Landing implements AutoCloseable {
         this.memory = new byte[file == null ? (int) length : 0];
     }
 
-    /** Goes on where an earlier fetch of the content has left off, or begins. Blocks. */
-    static Landing open(BlobTable table, Blobs blobs, AttachmentId id, long length, byte[] root) {
+    /** Continues where an earlier fetch of the content has left off, or begins. Blocks. */
+    static PartialDownload open(BlobTable table, Blobs blobs, AttachmentId id, long length, byte[] root) {
         BlobTable.Head head = new BlobTable.Head(length, root, false);
-        Landing landing = new Landing(id, length, root, head.isFile() ? blobs.partial(id.toString()) : null);
-        landing.resume(table);
-        return landing;
+        PartialDownload download =
+                new PartialDownload(id, length, root, head.isFile() ? blobs.partial(id.toString()) : null);
+        download.resume(table);
+        return download;
     }
 
     /** What was saved is true only if the file or the row still has it. */
@@ -122,7 +123,7 @@ final class Landing implements AutoCloseable {
         }
     }
 
-    /** What to write down so that a later fetch can go on from here; good once {@link #sync} has returned. */
+    /** What to write down so that a later fetch can continue from here; good once {@link #sync} has returned. */
     List<SidePut> checkpoint() {
         List<SidePut> puts = new ArrayList<>();
         puts.add(BlobTable.head(id, new BlobTable.Head(shape.length(), root, false)));
