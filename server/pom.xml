@@ -34,28 +34,25 @@
   <build>
     <resources>
       <resource><directory>src/main/resources</directory></resource>
-      <!-- Of the console's libraries, the jar gets only the files that the browser loads. -->
+      <!-- Of the console's libraries, the jar gets only the files that go into its script and style sheet. -->
       <resource>
         <directory>${project.build.directory}/webjars/META-INF/resources/webjars</directory>
         <targetPath>io/ibid/server/console/lib</targetPath>
         <includes>
-          <include>preact/*/dist/preact.module.js</include>
-          <include>preact/*/hooks/dist/hooks.module.js</include>
-          <include>codemirror__*/*/dist/index.js</include>
-          <include>lezer__*/*/dist/index.js</include>
-          <include>marijn__find-cluster-break/*/src/index.js</include>
-          <include>crelt/*/index.js</include>
-          <include>style-mod/*/src/style-mod.js</include>
-          <include>w3c-keyname/*/index.js</include>
-          <include>d3-*/*/src/**/*.js</include>
-          <include>uplot/*/dist/uPlot.esm.js</include>
+          <include>preact/*/dist/preact.js</include>
+          <include>preact/*/hooks/dist/hooks.js</include>
+          <include>*/*/dist/index.cjs</include>
+          <include>style-mod/*/dist/style-mod.cjs</include>
+          <include>w3c-keyname/*/index.cjs</include>
+          <include>d3-*/*/dist/*.min.js</include>
+          <include>uplot/*/dist/uPlot.cjs.js</include>
           <include>uplot/*/dist/uPlot.min.css</include>
         </includes>
       </resource>
       <resource>
         <directory>${project.build.directory}/webjars/META-INF/resources/_static</directory>
         <targetPath>io/ibid/server/console/lib</targetPath>
-        <includes><include>htm/*/dist/htm.module.js</include></includes>
+        <includes><include>htm/*/dist/htm.js</include></includes>
       </resource>
     </resources>
     <plugins>
@@ -63,13 +60,14 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- The import map in console/index.html repeats these versions, and ConsoleFilesTest fails when they differ. -->
+            <!-- console/libraries.properties repeats these versions, and ConsoleFilesTest fails when they differ. -->
             <id>console-libraries</id>
             <phase>generate-resources</phase>
             <goals><goal>unpack</goal></goals>
             <configuration>
               <outputDirectory>${project.build.directory}/webjars</outputDirectory>
-              <includes>**/*.js,**/*.css</includes>
+              <markersDirectory>${project.build.directory}/webjars/markers</markersDirectory>
+              <includes>**/*.js,**/*.cjs,**/*.css</includes>
               <artifactItems>
                 <artifactItem><groupId>org.webjars.npm</groupId><artifactId>preact</artifactId><version>10.28.0</version></artifactItem>
                 <artifactItem><groupId>org.mvnpm</groupId><artifactId>htm</artifactId><version>3.1.1</version></artifactItem>

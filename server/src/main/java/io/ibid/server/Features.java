@@ -241,6 +241,10 @@ final class Features {
         onLeader.add(new RepeatedRequests());
 
         filters.add(metrics);
+        if (options.servesConsole()) {
+            filters.add(
+                    new ConsoleFiles(databases)); // before the rate limit, which must not keep the page from loading
+        }
         filters.addAll(traffic.beforeAuthentication());
         filters.add(drain);
         if (cluster != null) {
@@ -252,9 +256,6 @@ final class Features {
             internalFilters.addAll(onLeader);
         }
         filters.addAll(onLeader);
-        if (options.servesConsole()) {
-            filters.add(new ConsoleFiles(databases));
-        }
         Path staticContent = options.staticContent();
         if (staticContent != null) {
             filters.add(new StaticFiles(staticContent));

@@ -204,7 +204,7 @@ class ConsoleAdminTest {
         browser.open(site, "/none");
 
         Object figures = browser.script("""
-                const { latency, parseScrape, rate } = await import('./console/admin/metrics.js');
+                const { latency, parseScrape, rate } = await load('admin/metrics.js');
                 const bucket = (route, le, count) => `http_request_duration_seconds_bucket{database="a",route="${route}",le="${le}"} ${count}`;
                 const scrape = (time, commits, fast, all) => parseScrape([
                   `commits_total{database="a"} ${commits}`, `commits_total{database="b"} ${time}`,
@@ -235,7 +235,7 @@ class ConsoleAdminTest {
         browser.assertAccessible();
 
         Object outcomes = browser.script("""
-                const { execute, request } = await import('./console/api.js');
+                const { execute, request } = await load('api.js');
                 const outcomes = await Promise.allSettled([
                   ...['INSERT INTO cars DOCUMENTS ({})', 'DROP INDEX by_color ON cars', 'ALTER SYSTEM SET dql_strict_mode = true'].map((each) => execute(each)),
                   request('api/v5/keys', { body: { name: 'mine', role: 'admin' } }),

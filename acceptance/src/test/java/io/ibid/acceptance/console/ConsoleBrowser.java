@@ -58,6 +58,9 @@ final class ConsoleBrowser implements AutoCloseable {
                 .find((e) => e.checkVisibility() && !e.disabled && names(e).some((each) => each?.trim() === name));
             """;
 
+    private static final String LOAD_MODULE =
+            "const load = async (name) => (await import('./console/main.js')).require(name);";
+
     private static final String RUN_AXE = """
             // Colours in the middle of a fade are not what a person reads.
             document.getAnimations().filter(({ effect }) => effect.getComputedTiming().endTime < Infinity).forEach((each) => each.finish());
@@ -202,9 +205,9 @@ final class ConsoleBrowser implements AutoCloseable {
         throw new AssertionError("Waited in vain for " + what + ". The page shows:\n" + text(), lastFailure);
     }
 
-    /** Runs the body of an async function in the page. */
+    /** Runs the body of an async function in the page. There, {@code await load('api.js')} returns a module of the console. */
     Object script(String body, Object... arguments) {
-        return driver.executeScript("return (async () => {" + body + "\n})()", arguments);
+        return driver.executeScript(LOAD_MODULE + "return (async () => {" + body + "\n})()", arguments);
     }
 
     /** Waits for a finished download whose name matches the pattern. The caller deletes it if the name may come again. */

@@ -105,9 +105,9 @@ class ConsoleBrowsingTest {
         browser.open(site, "/data/mixed");
 
         Object mistakes = browser.script("""
-                const { execute } = await import('./console/api.js');
-                const { toRow } = await import('./console/data/rows.js');
-                const { cursorOf, selectBackwards, selectForwards } = await import('./console/data/statements.js');
+                const { execute } = await load('api.js');
+                const { toRow } = await load('data/rows.js');
+                const { cursorOf, selectBackwards, selectForwards } = await load('data/statements.js');
                 const read = async (statement) => (await execute(...statement)).items.map(toRow);
                 const keys = (rows) => rows.map(({ key }) => key).join();
                 const mistakes = [];

@@ -29,7 +29,7 @@ class ConsoleDataScaleTest {
 
     /** Defines {@code until(test)}, which resolves once a change of the page has made the test true. */
     private static final String UNTIL = """
-            const { execute } = await import('./console/api.js');
+            const { execute } = await load('api.js');
             const until = (test) => new Promise((resolve) => {
               const check = () => test() && resolve(observer.disconnect());
               const observer = new MutationObserver(check);

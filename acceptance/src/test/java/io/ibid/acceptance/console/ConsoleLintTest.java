@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class ConsoleLintTest {
     private static final Path SOURCES = Path.of("../server/src/main/resources/io/ibid/server/console");
     private static final Path LINTER = Path.of("src/test/resources/io/ibid/acceptance/console/lint.js");
-    private static final Pattern IMPORT_MAP_ENTRY = Pattern.compile("\"([^\"]+)\": \"\\./console/lib/");
+    private static final Pattern LIBRARY = Pattern.compile("(\\S+) = lib/");
 
     private static final String FAULTY = """
             import { html, missing } from './html.js';
@@ -35,8 +35,7 @@ class ConsoleLintTest {
     void the_console_has_no_problem_and_the_planted_faults_are_found(ConsoleBrowser browser) throws Exception {
         Map<String, String> files = read(SOURCES, ".*\\.js");
         files.put("/faulty.js", FAULTY);
-        List<String> libraries = IMPORT_MAP_ENTRY
-                .matcher(Files.readString(SOURCES.resolve("index.html")))
+        List<String> libraries = LIBRARY.matcher(Files.readString(SOURCES.resolve("libraries.properties")))
                 .results()
                 .map(entry -> entry.group(1))
                 .toList();

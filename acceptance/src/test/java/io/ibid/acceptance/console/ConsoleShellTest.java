@@ -101,7 +101,7 @@ class ConsoleShellTest {
         awaitCounts(browser, 8, 0);
 
         browser.script("""
-                const { execute } = await import('./console/api.js');
+                const { execute } = await load('api.js');
                 await execute("INSERT INTO crowded DOCUMENTS ({'_id': 1})");
                 """);
 
@@ -112,7 +112,7 @@ class ConsoleShellTest {
 
     private static void observeCounts(ConsoleBrowser browser, String collection, int queries) {
         browser.script("""
-                const { observe } = await import('./console/live.js');
+                const { observe } = await load('live.js');
                 window.counts = [];
                 for (let i = 0; i < arguments[1]; i++) {
                   const onResult = ({ items }) => (counts[i] = items[0].n);
@@ -133,7 +133,8 @@ class ConsoleShellTest {
         browser.open(site, NO_VIEW);
 
         browser.script("""
-                const [{ execute }, { parse }] = await Promise.all([import('./console/api.js'), import('./console/json.js')]);
+                const { execute } = await load('api.js');
+                const { parse } = await load('json.js');
                 const { items } = await execute('SELECT :numbers AS numbers', { numbers: parse(arguments[0]) });
                 await execute('INSERT INTO samples DOCUMENTS (:document)', { document: items[0] });
                 """, numbers);

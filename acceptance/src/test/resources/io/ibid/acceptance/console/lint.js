@@ -35,7 +35,7 @@ function ruleBrokenBy(node, checker) {
  * Returns one line for each problem.
  *
  * @param {Object<string, string>} files the modules and TypeScript's `lib.….d.ts` files, by absolute path
- * @param {string[]} libraries the names that the import map resolves
+ * @param {string[]} libraries the names in libraries.properties
  */
 window.lint = (files, libraries) => {
   const all = { ...files, '/libraries.d.ts': libraries.map((name) => `declare module '${name}';`).join('\n') };

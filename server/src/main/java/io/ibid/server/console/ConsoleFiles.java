@@ -6,36 +6,32 @@ import io.helidon.http.HeaderNames;
 import io.helidon.http.Method;
 import io.helidon.http.Status;
 import io.ibid.server.database.Databases;
+import io.ibid.server.http.Gzip;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.Map;
-import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Serves the console without a key: its page at {@code /}, and its files below {@code /console/}. Both paths may begin with the id of a
- * database. The page has only relative links, so it also works under a proxy's prefix.
+ * database. The page has only relative links, so it also works under a proxy's prefix. No rate limit applies, so each file is prepared only once.
  */
 public final class ConsoleFiles implements Filter {
     private static final Pattern FILE =
-            Pattern.compile("(?:/(?<database>[\\w-]+))?/console/(?<name>\\w[\\w./-]*\\.(?<extension>\\w+))");
+            Pattern.compile("(?:/(?<database>[\\w-]+))?/console/(?<name>main\\.js|main\\.css|logo\\.svg)");
 
     private static final Pattern PAGE = Pattern.compile("/|/(?<database>[\\w-]+)/?");
 
-    private static final Map<String, String> MEDIA_TYPES = Map.of(
-            "js", "text/javascript; charset=utf-8",
-            "css", "text/css; charset=utf-8",
-            "svg", "image/svg+xml");
-
-    /** The nonce admits the import map and the style sheet that CodeMirror generates. Previews of attachments are blobs. */
+    /** The nonce admits the style sheet that CodeMirror generates. Previews of attachments are blobs. */
     private static final String POLICY = String.join(
             "; ",
             "default-src 'none'",
@@ -52,6 +48,7 @@ public final class ConsoleFiles implements Filter {
 
     private final Databases databases;
     private final SecureRandom random = new SecureRandom();
+    private final Map<String, Asset> assets = new ConcurrentHashMap<>();
 
     public ConsoleFiles(Databases databases) {
         this.databases = databases;
@@ -85,7 +82,7 @@ public final class ConsoleFiles implements Filter {
         byte[] randomBytes = new byte[16];
         random.nextBytes(randomBytes);
         String nonce = HexFormat.of().formatHex(randomBytes);
-        String page = new String(Objects.requireNonNull(read("index.html")), UTF_8);
+        String page = Bundler.resource("index.html");
         exchange.response()
                 .header("Content-Security-Policy", POLICY.replace("{{nonce}}", nonce))
                 .header("Cache-Control", "no-store")
@@ -100,37 +97,57 @@ public final class ConsoleFiles implements Filter {
 
     private boolean trySendFile(Exchange exchange, String path) {
         Matcher file = FILE.matcher(path);
-        // Without dot segments, a name cannot leave this package.
-        if (!matches(file) || path.contains("/.") || path.contains("//")) {
+        if (!matches(file)) {
             return false;
         }
-        String name = file.group("name");
-        String mediaType = MEDIA_TYPES.get(file.group("extension"));
-        byte[] content = read(name);
-        if (mediaType == null || content == null) {
-            return false;
-        }
-        CRC32C checksum = new CRC32C();
-        checksum.update(content);
-        String etag = "W/\"" + Long.toHexString(checksum.getValue()) + "\"";
-        // The path of a library contains its version.
-        exchange.response()
-                .header("Cache-Control", name.startsWith("lib/") ? "max-age=31536000, immutable" : "no-cache")
-                .header("ETag", etag)
-                .header("X-Content-Type-Options", "nosniff");
-        if (etag.equals(exchange.header(HeaderNames.IF_NONE_MATCH))) {
-            exchange.response().status(Status.NOT_MODIFIED_304).send();
-        } else {
-            exchange.send(200, mediaType, content);
-        }
+        assets.computeIfAbsent(file.group("name"), ConsoleFiles::prepare).send(exchange);
         return true;
     }
 
-    private static byte @Nullable [] read(String name) {
-        try (InputStream in = ConsoleFiles.class.getResourceAsStream(name)) {
-            return in == null ? null : in.readAllBytes();
-        } catch (IOException e) {
-            throw new UncheckedIOException("cannot read the console's file " + name, e);
+    private static Asset prepare(String name) {
+        return switch (name) {
+            case "main.js" -> new Asset("text/javascript; charset=utf-8", Bundler.script(Bundler::resource));
+            case "main.css" -> new Asset("text/css; charset=utf-8", Bundler.styleSheet(Bundler::resource));
+            default -> new Asset("image/svg+xml", Bundler.resource(name));
+        };
+    }
+
+    /** A file that is ready to send. A browser keeps it, and asks on each load whether it has changed. */
+    private static final class Asset {
+        private final String mediaType;
+        private final byte[] plain;
+        private final byte[] compressed;
+        private final String etag;
+
+        Asset(String mediaType, String text) {
+            this.mediaType = mediaType;
+            this.plain = text.getBytes(UTF_8);
+            ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+            try (OutputStream out = Gzip.compressing(buffer)) {
+                out.write(plain);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            this.compressed = buffer.toByteArray();
+            CRC32C checksum = new CRC32C();
+            checksum.update(plain);
+            this.etag = "W/\"" + Long.toHexString(checksum.getValue()) + "\"";
+        }
+
+        void send(Exchange exchange) {
+            exchange.response()
+                    .header("Cache-Control", "no-cache")
+                    .header("ETag", etag)
+                    .header("Vary", "Accept-Encoding")
+                    .header("X-Content-Type-Options", "nosniff");
+            if (etag.equals(exchange.header(HeaderNames.IF_NONE_MATCH))) {
+                exchange.response().status(Status.NOT_MODIFIED_304).send();
+            } else if (Gzip.isAccepted(exchange.header(HeaderNames.ACCEPT_ENCODING))) {
+                exchange.response().header(HeaderNames.CONTENT_ENCODING, "gzip");
+                exchange.sendUncompressed(200, mediaType, compressed.length, out -> out.write(compressed));
+            } else {
+                exchange.sendUncompressed(200, mediaType, plain.length, out -> out.write(plain));
+            }
         }
     }
 }

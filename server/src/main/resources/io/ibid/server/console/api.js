@@ -15,6 +15,9 @@ const DISCONNECTED = 'console/disconnected';
 const REPEATED = 'http/repeated-request';
 const OUTCOME_UNKNOWN = 'cluster/outcome-unknown';
 
+const LIMIT_RETRIES = 3;
+const LONGEST_LIMIT_WAIT_SECONDS = 5;
+
 export class ApiError extends Error {
   /**
    * @param {number} status 0 if there was no response, or if the error ended an event stream
@@ -75,6 +78,16 @@ async function errorOf(response) {
 /** A browser resends a request by itself when a reused connection breaks. This header makes the server reject the second copy. */
 const newRequestId = () => ({ 'X-Ibid-Request-Id': crypto.getRandomValues(new BigUint64Array(2)).join('-') });
 
+/** A request that a rate limit has refused has had no effect. It is sent again if the server asks for only a short wait. */
+async function fetchWithinLimit(path, options, retries = LIMIT_RETRIES) {
+  const response = await overNetwork(fetch(path, options));
+  const waitSeconds = Number(response.headers.get('Retry-After') ?? Infinity);
+  if (response.status !== 429 || retries === 0 || !(waitSeconds <= LONGEST_LIMIT_WAIT_SECONDS)) return response;
+  await response.body.cancel();
+  await new Promise((resolve) => setTimeout(resolve, (waitSeconds + Math.random()) * 1000));
+  return fetchWithinLimit(path, options, retries - 1);
+}
+
 /**
  * Sends a request and returns the successful `Response`.
  *
@@ -85,15 +98,13 @@ const newRequestId = () => ({ 'X-Ibid-Request-Id': crypto.getRandomValues(new Bi
  */
 export async function send(path, { body, method = body === undefined ? 'GET' : 'POST', headers, signal, isRead = method === 'GET' } = {}) {
   const isJson = body !== undefined && !(body instanceof Blob || body instanceof FormData);
-  const response = await overNetwork(
-    fetch(path, {
-      method,
-      signal,
-      cache: 'no-store',
-      body: isJson ? stringify(body) : body,
-      headers: { Authorization: `Bearer ${apiKey.get()}`, ...(isJson && { 'Content-Type': 'application/json' }), ...(!isRead && newRequestId()), ...headers },
-    }),
-  );
+  const response = await fetchWithinLimit(path, {
+    method,
+    signal,
+    cache: 'no-store',
+    body: isJson ? stringify(body) : body,
+    headers: { Authorization: `Bearer ${apiKey.get()}`, ...(isJson && { 'Content-Type': 'application/json' }), ...(!isRead && newRequestId()), ...headers },
+  });
   if (!response.ok) throw await errorOf(response);
   isConnected.set(true);
   return response;

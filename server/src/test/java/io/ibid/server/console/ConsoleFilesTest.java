@@ -1,22 +1,23 @@
 package io.ibid.server.console;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.server.RealServer;
-import java.net.URI;
+import io.ibid.server.filter.Rate;
+import io.ibid.server.filter.TrafficPolicy;
+import java.io.InputStream;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -74,7 +75,7 @@ final class ConsoleFilesTest {
     }
 
     @Test
-    void an_unchanged_module_is_not_sent_again() throws Exception {
+    void an_unchanged_script_is_not_sent_again() throws Exception {
         HttpRequest again = HttpRequest.newBuilder(server.uri("/console/main.js"))
                 .header("If-None-Match", header(get("/console/main.js"), "ETag"))
                 .build();
@@ -86,30 +87,53 @@ final class ConsoleFilesTest {
     }
 
     @Test
-    @Tag("slow")
-    void every_library_of_the_import_map_is_there_with_all_that_it_imports() {
-        String page = get("/").body();
-        Deque<String> pending =
-                new ArrayDeque<>(groups("\"\\.(/console/lib/.*?)\"", page).toList());
-        groups("@import '\\.\\.(.*?)'", get("/console/admin/view.css").body())
-                .forEach(path -> pending.add("/console" + path));
-        Set<String> seen = new HashSet<>(pending);
-        assertThat(pending).isNotEmpty();
-
-        while (!pending.isEmpty()) {
-            String path = pending.pop();
-            HttpResponse<String> file = get(path);
-            assertThat(file.statusCode()).as(path).isEqualTo(200);
-            for (String name : groups("(?m)^(?:import|export)\\b(?:[^;'\"]*from)? ?['\"](.+?)['\"]", file.body())
-                    .toList()) {
-                String imported = URI.create(path).resolve(name).getPath();
-                if (!name.startsWith(".")) {
-                    assertThat(page).as("the import map, for %s", path).contains("\"" + name + "\":");
-                } else if (seen.add(imported)) {
-                    pending.add(imported);
-                }
+    void the_files_are_compressed_for_a_client_that_accepts_it() throws Exception {
+        for (String path : List.of("/console/main.js", "/console/main.css", "/console/logo.svg")) {
+            HttpRequest request = HttpRequest.newBuilder(server.uri(path))
+                    .header("Accept-Encoding", "gzip")
+                    .build();
+            try (InputStream body = new GZIPInputStream(server.client
+                    .send(request, HttpResponse.BodyHandlers.ofInputStream())
+                    .body())) {
+                assertThat(new String(body.readAllBytes(), UTF_8)
+                                .equals(get(path).body()))
+                        .as(path)
+                        .isTrue();
             }
         }
+        assertThat(get("/console/main.css").body())
+                .contains(".data-grid", ".uplot")
+                .doesNotContain("@import");
+    }
+
+    @Test
+    void the_files_neither_count_against_a_rate_limit_nor_are_refused_by_it(@TempDir Path directory) {
+        TrafficPolicy oneAnHour = new TrafficPolicy(List.of(), List.of(), new Rate(1, 3_600), null);
+        try (RealServer limited = new RealServer(directory, options -> options.traffic(oneAnHour))) {
+            for (int expected : List.of(200, 429)) {
+                assertThat(List.of("/", "/demo/", "/console/main.js", "/console/main.css", "/console/logo.svg"))
+                        .allMatch(path -> limited.send("GET", path, null, null).statusCode() == 200);
+                assertThat(limited.call("GET", "/api/v5/whoami", null).statusCode())
+                        .isEqualTo(expected);
+            }
+            assertThat(limited.send("GET", "/console/absent.js", null, null).statusCode())
+                    .isEqualTo(429);
+        }
+    }
+
+    @Test
+    void the_bundler_names_what_it_cannot_link() {
+        Map.of(
+                        "import { a } from './main.js';", "cycle: main.js > ui/part.js > main.js",
+                        "import { a } from 'absent';", "ui/part.js imports absent",
+                        "export default 1;", "export of ui/part.js: export default 1;")
+                .forEach((part, message) -> {
+                    Map<String, String> files = Map.of(
+                            "libraries.properties", "",
+                            "main.js", "import { b } from './ui/part.js';",
+                            "ui/part.js", part.replace("./", "../"));
+                    assertThatThrownBy(() -> Bundler.script(files::get)).hasMessageContaining(message);
+                });
     }
 
     private static HttpResponse<String> get(String path) {

@@ -43,7 +43,7 @@ function Content({ page, params }) {
   return html`<${Forbidden}>This page needs ${page.role === 'operator' ? 'the operator key' : 'a key of the role admin'}.<//>`;
 }
 
-export default function Administration({ route }) {
+export function AdminView({ route }) {
   const current = PAGES.find(({ id }) => id === (route.path[0] || PAGES[0].id));
   const link = (page) => html`
     <${SideLink} href=${href(['admin', page.id])} icon=${can(page.role) ? page.icon : 'lock'} current=${page === current}>${page.title}<//>

@@ -24,7 +24,7 @@ function CollectionList({ names, current, onNew }) {
   `;
 }
 
-export default function View({ route }) {
+export function DataView({ route }) {
   const collections = useQuery(COLLECTIONS, {}, { everyMs: COLLECTIONS_EVERY_MS });
   const [dialog, setDialog] = useState(null);
   const [current] = route.path;

@@ -9,7 +9,7 @@ import { Overview } from './overview.js';
 const POLL_MS = 1000;
 
 /** `#/mesh` shows the whole mesh, and `#/mesh/PEER_KEY` one device. */
-export default function View({ route }) {
+export function MeshView({ route }) {
   const resource = useLoad(useMemo(createMeshLoader, []), [], { everyMs: POLL_MS });
   const [peerKey] = route.path;
   return html`

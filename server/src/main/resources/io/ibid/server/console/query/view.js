@@ -54,7 +54,7 @@ async function isConfirmed({ harm }) {
   return !harm || !can('write') || confirm({ title: 'Run this statement?', message: `It ${harm}. That cannot be undone.`, action: 'Run it' });
 }
 
-export default function QueryView({ route: { params } }) {
+export function QueryView({ route: { params } }) {
   const [{ text, args: argsText }, setDraft] = useDraft(params);
   const edit = (changes) => setDraft((draft) => ({ ...draft, ...changes }));
   const [limit, setLimit] = useState('1000');

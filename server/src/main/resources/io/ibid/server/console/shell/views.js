@@ -1,40 +1,30 @@
 import { useEffect, useErrorBoundary } from 'preact/hooks';
-import { execute, send } from '../api.js';
+import { AdminView } from '../admin/view.js';
+import { execute } from '../api.js';
+import { DataView } from '../data/view.js';
 import { useLoad } from '../hooks.js';
-import { html, loadStyle } from '../html.js';
+import { html } from '../html.js';
+import { MeshView } from '../mesh/view.js';
+import { QueryView } from '../query/view.js';
 import { href, navigate } from '../router.js';
-import { Button, Empty, Failed, Loaded, Loading } from '../ui/index.js';
+import { StartView } from '../start/view.js';
+import { Button, Empty, Failed, Loaded } from '../ui/index.js';
 
-/** Each view is a folder with `view.css` and `view.js`, whose default export is a component that gets the `route`. */
+/** Each view is a folder with `view.css` and `view.js`, whose component gets the `route`. */
 export const VIEWS = [
-  { id: 'mesh', title: 'Mesh', icon: 'mesh' },
-  { id: 'data', title: 'Data', icon: 'table' },
-  { id: 'query', title: 'Query', icon: 'terminal' },
-  { id: 'admin', title: 'Admin', icon: 'sliders' },
-  { id: 'start', title: 'Connect', icon: 'plug' },
+  { id: 'mesh', title: 'Mesh', icon: 'mesh', View: MeshView },
+  { id: 'data', title: 'Data', icon: 'table', View: DataView },
+  { id: 'query', title: 'Query', icon: 'terminal', View: QueryView },
+  { id: 'admin', title: 'Admin', icon: 'sliders', View: AdminView },
+  { id: 'start', title: 'Connect', icon: 'plug', View: StartView },
 ];
 
-const components = new Map();
-
-async function loadView(id) {
-  if (!components.has(id)) {
-    // A browser remembers that an import has failed. So an outage must fail this request instead, which is repeated when the server is back.
-    await send('health');
-    const [module] = await Promise.all([import(`../${id}/view.js`), loadStyle(`console/${id}/view.css`)]);
-    components.set(id, module.default);
-  }
-}
-
-function LazyView({ route }) {
-  const { error } = useLoad(() => loadView(route.view), []);
+function GuardedView({ View, route }) {
   const [crash, recover] = useErrorBoundary((thrown) => reportError(thrown));
   useEffect(() => {
     if (crash) recover();
   }, [route]);
-  // Only a reload tries a failed import again.
-  if (error ?? crash) return html`<${Failed} error=${error ?? crash} onRetry=${() => location.reload()} />`;
-  const View = components.get(route.view);
-  return View ? html`<${View} route=${route} />` : html`<${Loading} />`;
+  return crash ? html`<${Failed} error=${crash} onRetry=${() => location.reload()} />` : html`<${View} route=${route} />`;
 }
 
 /** Leads to the mesh, or to the code that connects an app while the database has neither documents nor remote peers. */
@@ -52,6 +42,7 @@ function Home() {
 
 export function CurrentView({ route }) {
   if (route.view === '') return html`<${Home} />`;
-  if (VIEWS.some(({ id }) => id === route.view)) return html`<${LazyView} key=${route.view} route=${route} />`;
+  const view = VIEWS.find(({ id }) => id === route.view);
+  if (view) return html`<${GuardedView} key=${view.id} View=${view.View} route=${route} />`;
   return html`<${Empty} icon="search" title="There is no such page" action=${html`<${Button} href="#/">Go to the start<//>`} />`;
 }

@@ -109,7 +109,7 @@ function Guide({ providers, params }) {
   `;
 }
 
-export default function Start({ route }) {
+export function StartView({ route }) {
   const providers = useLoad(async (signal) => (can('admin') ? (await request('api/v5/auth/providers', { signal })).providers : [ASSUMED_PROVIDER]), []);
   const { database, kind } = identity();
   return html`
