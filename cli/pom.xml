@@ -12,11 +12,11 @@
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-transfer</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testbed</artifactId></dependency>
     <!-- Optional, which keeps both out of the archives. -->
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><optional>true</optional></dependency>
-    <dependency><groupId>de.siegmar</groupId><artifactId>fastcsv</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>org.jline</groupId><artifactId>jline</artifactId></dependency>

@@ -1,7 +1,7 @@
 package io.ibid.cli;
 
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.FileErrors;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -193,7 +193,8 @@ class ArchiveTest {
     /** The jars that an application gets with ibid-server. */
     private static List<Path> libraries() throws IOException {
         return archive.jars().stream()
-                .filter(jar -> !name(jar).matches("(ibid-cli|fastcsv|jline|logback|picocli|slf4j-jdk)-.*"))
+                .filter(jar ->
+                        !name(jar).matches("(ibid-cli|ibid-transfer|fastcsv|jline|logback|picocli|slf4j-jdk)-.*"))
                 .toList();
     }
 

@@ -2,10 +2,10 @@ package io.ibid.cli.admin;
 
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.options.ServerChoice;
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Printable;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;

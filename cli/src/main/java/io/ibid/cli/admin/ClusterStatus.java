@@ -1,9 +1,9 @@
 package io.ibid.cli.admin;
 
 import io.ibid.cli.results.Table;
-import io.ibid.cli.terminal.Count;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.Count;
+import io.ibid.transfer.message.Printable;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,8 +1,8 @@
 package io.ibid.cli.admin;
 
 import io.ibid.cli.options.KafkaConfigFile;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,15 +1,15 @@
 package io.ibid.cli.admin;
 
-import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.data.DqlCommand;
 import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.results.ResultPrinter;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.concurrent.Callable;

@@ -3,7 +3,7 @@ package io.ibid.cli.checkout;
 import io.ibid.bench.Bench;
 import io.ibid.bench.Benchmark;
 import io.ibid.cli.options.FormatOption;
-import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ibid.cli.checkout;
 
-import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package io.ibid.cli.checkout;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.simulation.FailoverRun;
@@ -11,6 +10,7 @@ import io.ibid.simulation.SimulationRun;
 import io.ibid.simulation.SimulationRuns;
 import io.ibid.simulation.oracle.Shares;
 import io.ibid.simulation.oracle.Violation;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.PrintWriter;
 import java.util.Arrays;
 import java.util.List;

@@ -2,12 +2,13 @@ package io.ibid.cli.client;
 
 import static io.ibid.core.threshold.ForwardingThreshold.CLIENT_RETRY_MS;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

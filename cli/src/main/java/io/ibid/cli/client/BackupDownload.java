@@ -2,8 +2,9 @@ package io.ibid.cli.client;
 
 import static io.ibid.core.threshold.ServerThreshold.BACKUP_STALL_MS;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -1,9 +1,10 @@
 package io.ibid.cli.client;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

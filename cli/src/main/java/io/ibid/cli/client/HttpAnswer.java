@@ -1,7 +1,8 @@
 package io.ibid.cli.client;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,11 +1,13 @@
 package io.ibid.cli.client;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ServerThreshold;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,6 +2,7 @@ package io.ibid.cli.client;
 
 import io.ibid.cli.client.StatementClient.Watch;
 import io.ibid.cli.client.StatementClient.WatchListener;
+import io.ibid.transfer.client.Answer;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;

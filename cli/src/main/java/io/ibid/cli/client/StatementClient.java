@@ -1,6 +1,8 @@
 package io.ibid.cli.client;
 
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.DatabaseClient;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,6 +1,6 @@
 package io.ibid.cli.config;
 
-import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.transfer.message.CommandFailure;
 
 /**
  * One value of an option.

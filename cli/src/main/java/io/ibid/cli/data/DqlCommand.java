@@ -1,14 +1,14 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.results.ResultPrinter;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.message.CommandFailure;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

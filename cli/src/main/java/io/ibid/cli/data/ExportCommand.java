@@ -1,13 +1,14 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.client.Cancellation;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.terminal.Console;
-import io.ibid.cli.transfer.ExportFormat;
-import io.ibid.cli.transfer.Exporter;
-import io.ibid.cli.transfer.Feedback;
-import io.ibid.cli.transfer.TerminalFeedback;
+import io.ibid.cli.terminal.TerminalFeedback;
+import io.ibid.transfer.ExportChoice;
+import io.ibid.transfer.ExportFormat;
+import io.ibid.transfer.Exporter;
+import io.ibid.transfer.Feedback;
+import io.ibid.transfer.client.Cancellation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

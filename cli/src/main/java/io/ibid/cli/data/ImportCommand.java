@@ -1,12 +1,13 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.client.Cancellation;
 import io.ibid.cli.options.DatabaseChoice;
 import io.ibid.cli.terminal.Console;
-import io.ibid.cli.transfer.Feedback;
-import io.ibid.cli.transfer.ImportOptions;
-import io.ibid.cli.transfer.Importer;
-import io.ibid.cli.transfer.TerminalFeedback;
+import io.ibid.cli.terminal.TerminalFeedback;
+import io.ibid.transfer.Feedback;
+import io.ibid.transfer.ImportChoice;
+import io.ibid.transfer.ImportOptions;
+import io.ibid.transfer.Importer;
+import io.ibid.transfer.client.Cancellation;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

@@ -1,12 +1,12 @@
 package io.ibid.cli.data;
 
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.FileErrors;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.backup.BackupFile;
 import io.ibid.peer.runtime.backup.Manifest;
 import io.ibid.peer.runtime.backup.Restore;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.FileErrors;
+import io.ibid.transfer.message.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.ibid.cli.demo;
 
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.Count;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Count;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

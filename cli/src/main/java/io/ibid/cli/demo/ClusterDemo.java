@@ -3,9 +3,7 @@ package io.ibid.cli.demo;
 import static io.ibid.testbed.LocalCluster.MAIN_DATABASE;
 
 import io.ibid.cli.results.Table;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
-import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.FileTree;
@@ -18,6 +16,8 @@ import io.ibid.testbed.KafkaJars;
 import io.ibid.testbed.LocalCluster;
 import io.ibid.testbed.LocalKafka;
 import io.ibid.testbed.Reply.Outcome;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Count;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.time.Duration;

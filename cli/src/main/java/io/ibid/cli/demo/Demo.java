@@ -1,12 +1,12 @@
 package io.ibid.cli.demo;
 
 import io.ibid.cli.results.Table;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
-import io.ibid.cli.terminal.Count;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.core.value.Value;
 import io.ibid.server.ServerOptions;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Count;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;

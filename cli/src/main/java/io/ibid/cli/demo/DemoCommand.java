@@ -1,9 +1,9 @@
 package io.ibid.cli.demo;
 
 import io.ibid.cli.options.Address;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.server.ServerOptions;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

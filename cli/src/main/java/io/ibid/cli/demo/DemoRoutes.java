@@ -3,7 +3,6 @@ package io.ibid.cli.demo;
 import static io.helidon.http.Method.GET;
 import static io.helidon.http.Method.POST;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
@@ -12,6 +11,7 @@ import io.ibid.server.http.Failure;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
+import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 
 /** The routes with which a person cuts the demo's links and edits the {@link Note} on its peers. Only the demo's server has them. */

@@ -1,12 +1,12 @@
 package io.ibid.cli.demo;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
+import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Path;
 import java.util.List;
 

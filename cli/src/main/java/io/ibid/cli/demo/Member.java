@@ -1,11 +1,11 @@
 package io.ibid.cli.demo;
 
-import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;

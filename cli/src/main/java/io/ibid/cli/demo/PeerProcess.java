@@ -1,6 +1,6 @@
 package io.ibid.cli.demo;
 
-import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

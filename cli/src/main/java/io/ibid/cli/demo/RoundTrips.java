@@ -1,7 +1,7 @@
 package io.ibid.cli.demo;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.CommandFailure;
 import java.util.Arrays;
 
 /** Measures how long an edit takes from one end of the network to the other, asking the far end over HTTP until it shows it. */

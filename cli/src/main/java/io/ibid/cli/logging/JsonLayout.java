@@ -4,8 +4,8 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.LayoutBase;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.Printable;
 import java.time.Instant;
 
 /** Writes each event as one JSON object on one line. */

@@ -2,9 +2,9 @@ package io.ibid.cli.mesh;
 
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.terminal.CellWidth;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.ibid.cli.mesh;
 
 import io.ibid.cli.results.Cells;
 import io.ibid.cli.results.Table;
-import io.ibid.cli.terminal.Count;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.Count;
+import io.ibid.transfer.message.Printable;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

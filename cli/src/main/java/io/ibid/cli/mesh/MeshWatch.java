@@ -1,11 +1,11 @@
 package io.ibid.cli.mesh;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.FullScreen;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.ArrayList;

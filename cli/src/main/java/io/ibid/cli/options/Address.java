@@ -1,6 +1,6 @@
 package io.ibid.cli.options;
 
-import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.transfer.message.CommandFailure;
 
 /**
  * {@code HOST:PORT} as options take it. An IPv6 host stands in brackets.

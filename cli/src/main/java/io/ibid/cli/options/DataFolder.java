@@ -1,8 +1,8 @@
 package io.ibid.cli.options;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

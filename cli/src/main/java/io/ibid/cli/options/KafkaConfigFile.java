@@ -1,8 +1,8 @@
 package io.ibid.cli.options;
 
 import io.ibid.cli.config.SmallFile;
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.FileErrors;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Path;

@@ -1,11 +1,11 @@
 package io.ibid.cli.options;
 
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.FileErrors;
 import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.ibid.cli.options;
 
 import io.ibid.cli.client.ApiClient;
-import io.ibid.cli.terminal.CommandFailure;
+import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;

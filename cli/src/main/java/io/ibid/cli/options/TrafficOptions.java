@@ -1,12 +1,12 @@
 package io.ibid.cli.options;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.filter.Cors;
 import io.ibid.server.filter.Network;
 import io.ibid.server.filter.Rate;
 import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.http.Limits;
+import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;

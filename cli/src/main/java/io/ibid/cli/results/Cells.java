@@ -1,8 +1,8 @@
 package io.ibid.cli.results;
 
 import io.ibid.cli.terminal.CellWidth;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,13 +1,13 @@
 package io.ibid.cli.results;
 
-import io.ibid.cli.client.Answer;
 import io.ibid.cli.terminal.Console;
-import io.ibid.cli.terminal.Count;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.message.Count;
+import io.ibid.transfer.message.Printable;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.function.Supplier;

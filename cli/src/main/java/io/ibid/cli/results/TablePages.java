@@ -1,7 +1,7 @@
 package io.ibid.cli.results;
 
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.Printable;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -4,8 +4,6 @@ import static io.ibid.core.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
 
 import io.ibid.cli.options.Address;
 import io.ibid.cli.options.KafkaConfigFile;
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.FileErrors;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
@@ -13,6 +11,8 @@ import io.ibid.cluster.node.NodeOptions;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.ServerOptions;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;

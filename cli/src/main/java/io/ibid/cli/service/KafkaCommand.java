@@ -1,11 +1,11 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.testbed.Broker;
 import io.ibid.testbed.ClusterFailure;
 import io.ibid.testbed.KafkaJars;
 import io.ibid.testbed.LocalKafka;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

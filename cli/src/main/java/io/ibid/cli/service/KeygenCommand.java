@@ -1,9 +1,9 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.FileErrors;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;

@@ -5,13 +5,13 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
 
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.options.PermissionsFile;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.error.IbidException;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.auth.IdentityProvider;
 import io.ibid.server.auth.OidcProvider;
 import io.ibid.server.auth.WebhookProvider;
 import io.ibid.server.auth.WebhookSigner;
+import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.ibid.cli.service;
 
 import io.ibid.cli.config.Secret;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.cluster.objects.store.S3Bucket;
 import io.ibid.cluster.objects.store.S3Store;
 import io.ibid.core.error.IbidException;
+import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;

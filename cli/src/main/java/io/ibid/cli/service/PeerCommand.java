@@ -2,10 +2,10 @@ package io.ibid.cli.service;
 
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.options.Address;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.sync.SyncControl;
+import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;

@@ -1,9 +1,7 @@
 package io.ibid.cli.service;
 
 import io.ibid.cli.options.Address;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
-import io.ibid.cli.terminal.FileErrors;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.tls.CertificateAuthority;
@@ -11,6 +9,8 @@ import io.ibid.peer.transport.tls.Pem;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.FileErrors;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;

@@ -1,8 +1,8 @@
 package io.ibid.cli.service;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.server.tls.HostNames;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;

@@ -2,10 +2,10 @@ package io.ibid.cli.shell;
 
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.Table;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

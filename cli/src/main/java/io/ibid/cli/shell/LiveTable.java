@@ -1,11 +1,11 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.client.Answer;
 import io.ibid.cli.results.ColumnOrder;
 import io.ibid.cli.results.Table;
-import io.ibid.cli.terminal.Count;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.message.Count;
+import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
 import java.util.List;
 

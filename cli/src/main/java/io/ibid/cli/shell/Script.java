@@ -1,8 +1,8 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Reader;

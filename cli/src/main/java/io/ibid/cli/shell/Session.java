@@ -1,14 +1,14 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.client.Answer;
-import io.ibid.cli.client.Cancellation;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.results.OutputFormat;
 import io.ibid.cli.results.ResultPrinter;
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.Count;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Count;
 import java.util.SortedMap;
 import java.util.TreeMap;
 

@@ -2,10 +2,10 @@ package io.ibid.cli.shell;
 
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.results.OutputFormat;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.FullScreen;
-import io.ibid.cli.transfer.file.TextReader;
+import io.ibid.transfer.file.TextReader;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;

@@ -1,11 +1,11 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.transfer.ExportFormat;
-import io.ibid.cli.transfer.Exporter;
-import io.ibid.cli.transfer.Feedback;
-import io.ibid.cli.transfer.ImportOptions;
-import io.ibid.cli.transfer.Importer;
-import io.ibid.cli.transfer.TerminalFeedback;
+import io.ibid.cli.terminal.TerminalFeedback;
+import io.ibid.transfer.ExportFormat;
+import io.ibid.transfer.Exporter;
+import io.ibid.transfer.Feedback;
+import io.ibid.transfer.ImportOptions;
+import io.ibid.transfer.Importer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

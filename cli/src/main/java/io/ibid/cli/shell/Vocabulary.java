@@ -1,16 +1,16 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.client.Answer;
-import io.ibid.cli.client.Cancellation;
-import io.ibid.cli.client.Names;
 import io.ibid.cli.client.StatementClient;
-import io.ibid.cli.terminal.CommandFailure;
-import io.ibid.cli.terminal.Printable;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.syntax.TokenKind;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.client.Names;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Printable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.ibid.cli.shell;
 
-import io.ibid.cli.client.Answer;
 import io.ibid.cli.client.StatementClient;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.core.query.syntax.Command;
 import io.ibid.core.query.syntax.Parser;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.message.CommandFailure;
 import org.jspecify.annotations.Nullable;
 
 /** {@code .watch}: a result that is shown again whenever it changes. */

@@ -1,5 +1,7 @@
 package io.ibid.cli.terminal;
 
+import io.ibid.transfer.file.UnixFileType;
+import io.ibid.transfer.message.Printable;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;

@@ -1,5 +1,6 @@
 package io.ibid.cli.terminal;
 
+import io.ibid.transfer.message.Printable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

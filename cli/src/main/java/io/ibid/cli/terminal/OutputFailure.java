@@ -1,5 +1,6 @@
 package io.ibid.cli.terminal;
 
+import io.ibid.transfer.message.CommandFailure;
 import java.io.PrintWriter;
 
 /** Standard output takes no more, which ends a command whatever else it could do. */

@@ -1,5 +1,7 @@
 package io.ibid.cli.terminal;
 
+import io.ibid.transfer.message.Count;
+import io.ibid.transfer.message.Progress;
 import java.io.PrintWriter;
 
 /** One line on stderr that rewrites itself; nothing at all when stderr is no terminal. */

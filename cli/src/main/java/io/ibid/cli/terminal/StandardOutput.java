@@ -1,5 +1,6 @@
 package io.ibid.cli.terminal;
 
+import io.ibid.transfer.file.UnixFileType;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;

@@ -1,7 +1,4 @@
-/**
- * What a person at a terminal sees besides results: the three streams, progress, numbers as people read them, and how a command ends
- * with one sentence.
- */
+/** The terminal: the three streams, the progress bar, the width of text and the full screen. */
 @NullMarked
 package io.ibid.cli.terminal;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.cli.Main;
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.simulation.SimulationRuns;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.ibid.cli.service;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.cli.terminal.CommandFailure;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.auth.IdentityProvider;
+import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

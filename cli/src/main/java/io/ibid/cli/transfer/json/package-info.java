@@ -1,5 +1,0 @@
-/** JSON, JSON lines, and the archive, which is the lossless format. Jackson streams the tokens. */
-@NullMarked
-package io.ibid.cli.transfer.json;
-
-import org.jspecify.annotations.NullMarked;

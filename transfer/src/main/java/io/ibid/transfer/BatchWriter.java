@@ -1,0 +1,174 @@
+package io.ibid.transfer;
+
+import static io.ibid.core.threshold.TransferThreshold.IMPORT_BATCH_BYTES;
+import static io.ibid.core.threshold.TransferThreshold.IMPORT_BATCH_DOCUMENTS;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.query.syntax.Notation;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.DatabaseClient;
+import io.ibid.transfer.client.Names;
+import io.ibid.transfer.file.Entry;
+import io.ibid.transfer.file.InputFile;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Count;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * Writes the entries of a file to a database. Documents go in batches. A batch is one transaction, or in an archive one for each set of type
+ * declarations, because declarations belong to the statement.
+ */
+final class BatchWriter {
+    /** The place in a statement that the user has never seen, with which the database's messages end. */
+    private static final Pattern PLACE = Pattern.compile("(?s) \\(line \\d+, column \\d+\\).*");
+
+    private final DatabaseClient client;
+    private final InputFile file;
+    private final ImportOptions.Conflict conflict;
+    private final Map<Target, List<Entry.Document>> batch = new LinkedHashMap<>();
+    private final Set<Value> batchIds = new HashSet<>();
+    private final Set<String> collections = new HashSet<>();
+    private int batchDocuments;
+    private long batchBytes;
+    private long processed;
+    private long written;
+    private long attachments;
+
+    private record Target(String collection, String declarations) {}
+
+    BatchWriter(DatabaseClient client, InputFile file, ImportOptions.Conflict conflict) {
+        this.client = client;
+        this.file = file;
+        this.conflict = conflict;
+    }
+
+    void add(Entry entry) {
+        switch (entry) {
+            case Entry.Document document -> add(document);
+            case Entry.Index index -> createIndex(index);
+            case Entry.Attachment attachment -> add(attachment);
+        }
+    }
+
+    private void add(Entry.Attachment attachment) {
+        // A content that no document refers to is deleted after ten minutes, so the documents of earlier ones must not
+        // wait for long.
+        if (IMPORT_BATCH_BYTES.isExceededBy(batchBytes + attachment.length())) {
+            flush();
+        }
+        client.addAttachment(attachment.content());
+        attachments++;
+        batchBytes += attachment.length();
+    }
+
+    private void add(Entry.Document document) {
+        // A statement takes each id once. The next statement finds the document like any older one.
+        if (IMPORT_BATCH_DOCUMENTS.isReachedBy(batchDocuments)
+                || IMPORT_BATCH_BYTES.isExceededBy(batchBytes + document.bytes())
+                || batchIds.contains(document.id())) {
+            flush();
+        }
+        batch.computeIfAbsent(
+                        new Target(document.collection(), document.content().declarations()),
+                        target -> new ArrayList<>())
+                .add(document);
+        if (!document.id().equals(Value.MISSING)) {
+            batchIds.add(document.id());
+        }
+        batchDocuments++;
+        batchBytes += document.bytes();
+    }
+
+    /** Writes the documents that wait. */
+    void flush() {
+        for (Target target : List.copyOf(batch.keySet())) {
+            insert(target, Objects.requireNonNull(batch.get(target)));
+            batch.remove(target);
+        }
+        batchIds.clear();
+        batchDocuments = 0;
+        batchBytes = 0;
+    }
+
+    private void insert(Target target, List<Entry.Document> documents) {
+        String name = Names.quoted(target.collection());
+        String into = target.declarations().isEmpty() ? name : "COLLECTION " + name + " " + target.declarations();
+        List<Value> values = documents.stream()
+                .<Value>map(document -> document.content().fields())
+                .toList();
+        Value.Struct arguments =
+                Value.Struct.builder().put("documents", new Value.Array(values)).build();
+        try (Answer answer =
+                client.execute("INSERT INTO " + into + " DOCUMENTS (:documents)" + conflict.clause(), arguments)) {
+            processed += documents.size();
+            written += answer.mutatedIds().size();
+            collections.add(target.collection());
+        } catch (IbidException | CommandFailure refused) {
+            throw explain(PLACE.matcher(String.valueOf(refused.getMessage())).replaceFirst(""), documents);
+        }
+    }
+
+    private CommandFailure explain(String problem, List<Entry.Document> documents) {
+        for (Entry.Document document : documents) {
+            String id = document.id().equals(Value.MISSING) ? "" : Json.write(document.id());
+            if (problem.contains("Identifier conflict on document " + id + ": ")) {
+                return file.failure(
+                        document.line(),
+                        "the id " + id + " exists already in " + document.collection()
+                                + "; --on-conflict nothing keeps the stored document, --on-conflict update writes over it");
+            }
+        }
+        return CommandFailure.failure(file.name() + ", the " + Count.of(documents.size(), "document") + " from line "
+                + documents.getFirst().line() + " on: " + problem);
+    }
+
+    private void createIndex(Entry.Index index) {
+        StringBuilder statement = new StringBuilder("CREATE INDEX IF NOT EXISTS ");
+        Notation.name(statement, index.name());
+        client.execute(
+                        statement + " ON " + Names.quoted(index.collection()) + " (" + index.keys() + ")",
+                        Value.Struct.EMPTY)
+                .close();
+    }
+
+    /** What stays in the database when the import ends here. */
+    String describeKept() {
+        if (processed == 0) {
+            return "Nothing was imported.";
+        }
+        String existed =
+                processed == written ? "" : " (" + Count.number(processed - written) + " more existed already)";
+        String reach = batch.isEmpty()
+                ? ""
+                : " Everything before line "
+                        + batch.values().iterator().next().getFirst().line() + " is imported.";
+        return "The database keeps the " + Count.of(written, "document") + " of the earlier batches" + existed + "."
+                + reach;
+    }
+
+    /** How many documents the database has taken, or has skipped because they existed. */
+    long processed() {
+        return processed;
+    }
+
+    long written() {
+        return written;
+    }
+
+    long attachments() {
+        return attachments;
+    }
+
+    int collections() {
+        return collections.size();
+    }
+}

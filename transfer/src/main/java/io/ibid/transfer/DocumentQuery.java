@@ -1,0 +1,120 @@
+package io.ibid.transfer;
+
+import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.client.DatabaseClient;
+import io.ibid.transfer.client.Names;
+import io.ibid.transfer.file.TypedDocument;
+import io.ibid.transfer.message.CommandFailure;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The documents of a collection that meet a condition. Servers limit how long an answer is: documents that are too many for one come in
+ * parts, in the order of their ids, and each part is of a moment of its own.
+ */
+final class DocumentQuery implements AutoCloseable {
+    private static final Pattern REFUSAL =
+            Pattern.compile("query result is too large: its first (\\d{1,9}) documents .*");
+
+    /** The column that carries the result of {@code field_types} beside the fields of a document. */
+    private static final String TYPES = "~ibid_field_types";
+
+    private final DatabaseClient client;
+    private final String collection;
+    private final String where;
+    private final Cancellation cancellation;
+    private String projection;
+    private Answer answer;
+    /** How many documents a part has; 0 when all came in one answer. */
+    private int size;
+
+    private int read;
+    private Value last = Value.MISSING;
+
+    /** @param where blank for all documents */
+    DocumentQuery(DatabaseClient client, String collection, String where, Cancellation cancellation) {
+        this.client = client;
+        this.collection = Names.quoted(collection);
+        this.where = where;
+        this.cancellation = cancellation;
+        String alias =
+                collection.startsWith("system:") ? this.collection.substring("system:".length()) : this.collection;
+        this.projection = alias + ".*, field_types(" + alias + ") AS `" + TYPES + "`";
+        this.answer = whole();
+    }
+
+    /** False when the server is of a release without {@code field_types}. */
+    boolean hasTypes() {
+        return !projection.equals("*");
+    }
+
+    /** The next document, null after the last one. */
+    @Nullable
+    TypedDocument next() {
+        Value.Struct row = answer.next();
+        if (row == null && size > 0 && read == size) {
+            answer.close();
+            size += 1 + size / 4; // documents may be smaller from here on
+            answer = part();
+            row = answer.next();
+        }
+        if (row == null) {
+            return null;
+        }
+        TypedDocument document = TypedDocument.of(TypedDocument.without(row, TYPES), row.get(TYPES));
+        read++;
+        last = document.fields().get("_id");
+        return document;
+    }
+
+    private Answer whole() {
+        try {
+            String condition = where.isBlank() ? "" : " WHERE " + where;
+            return client.execute(
+                    "SELECT " + projection + " FROM " + collection + condition, Value.Struct.EMPTY, cancellation);
+        } catch (CommandFailure refused) {
+            if (hasTypes() && String.valueOf(refused.getMessage()).startsWith("unknown function field_types")) {
+                projection = "*";
+                return whole();
+            }
+            size = smaller(refused);
+            return part();
+        }
+    }
+
+    private Answer part() {
+        // Ids of different types are not compared, but lists of them are.
+        String after = last.equals(Value.MISSING) ? "TRUE" : "[_id] > [:last]";
+        String condition = where.isBlank() ? after : after + " AND (" + where + ")";
+        Value.Struct arguments = last.equals(Value.MISSING)
+                ? Value.Struct.EMPTY
+                : Value.Struct.builder().put("last", last).build();
+        read = 0;
+        while (true) {
+            try {
+                String part = " WHERE " + condition + " ORDER BY _id LIMIT " + size;
+                return client.execute("SELECT " + projection + " FROM " + collection + part, arguments, cancellation);
+            } catch (CommandFailure refused) {
+                size = smaller(refused);
+            }
+        }
+    }
+
+    /** Half as many documents as fill an answer; throws what is another refusal. */
+    private static int smaller(CommandFailure refused) {
+        Matcher tooLarge = REFUSAL.matcher(String.valueOf(refused.getMessage()));
+        int fitting = tooLarge.matches() ? Integer.parseInt(tooLarge.group(1)) : 0;
+        if (fitting == 0) {
+            throw refused;
+        }
+        return (fitting + 1) / 2;
+    }
+
+    @Override
+    public void close() {
+        answer.close();
+    }
+}

@@ -1,0 +1,104 @@
+package io.ibid.transfer;
+
+import io.ibid.transfer.csv.CsvOptions;
+import io.ibid.transfer.csv.DecimalMark;
+import io.ibid.transfer.json.JsonOptions;
+import io.ibid.transfer.message.CommandFailure;
+import java.nio.charset.Charset;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** How a file is imported: the options of {@code import}, and the query parameters of the route. */
+public final class ImportChoice {
+    @Option(
+            names = "--collection",
+            paramLabel = "C",
+            description =
+                    "The collection to insert into. An .ibid file needs none; there it selects one collection, or renames the only one.")
+    private @Nullable String collection;
+
+    @Option(
+            names = "--on-conflict",
+            paramLabel = "fail|nothing|update",
+            defaultValue = "fail",
+            description =
+                    "What to do when a document of the same id exists: stop (the default), keep the old one, or update"
+                            + " it.")
+    private ImportOptions.Conflict conflict;
+
+    @Option(
+            names = "--dry-run",
+            description =
+                    "Validate the file, show what was detected and the first documents, and write nothing. Needs no database.")
+    private boolean isDryRun;
+
+    @Option(
+            names = "--encoding",
+            paramLabel = "NAME",
+            description = "The file's encoding, such as windows-1251 or Shift_JIS. Default: detected.")
+    private @Nullable Charset encoding;
+
+    @Option(
+            names = "--types",
+            description = "CSV: read numbers, booleans and JSON in cells. Without it, every cell is a text.")
+    private boolean types;
+
+    @Option(
+            names = "--separator",
+            paramLabel = "CHAR",
+            description = "CSV: the character between cells, or the word tab. Default: detected.")
+    private @Nullable String separator;
+
+    @Option(
+            names = "--header-line",
+            paramLabel = "N",
+            description = "CSV: the line that names the fields; lines above it are skipped. Default: detected.")
+    private @Nullable Integer headerLine;
+
+    @Option(
+            names = "--decimal",
+            paramLabel = "point|comma",
+            description = "CSV with --types: the decimal mark. Default: detected.")
+    private @Nullable DecimalMark decimal;
+
+    @Option(
+            names = "--records",
+            paramLabel = "PATH",
+            description =
+                    "JSON: where the records are, such as data.items. A * stands for every member of an object, and a lone . for the top level. Default: detected.")
+    private @Nullable String records;
+
+    @Option(
+            names = "--keep-wrappers",
+            description = "JSON: leave MongoDB's wrappers, such as $oid and $date, as objects.")
+    private boolean keepsWrappers;
+
+    public ImportOptions options() {
+        return new ImportOptions(collection, conflict, encoding, csvOptions(), new JsonOptions(records, keepsWrappers));
+    }
+
+    public boolean isDryRun() {
+        return isDryRun;
+    }
+
+    private CsvOptions csvOptions() {
+        if (headerLine != null && headerLine < 1) {
+            throw CommandFailure.usage("--header-line counts from 1");
+        }
+        if (decimal != null && !types) {
+            throw CommandFailure.usage("--decimal needs --types");
+        }
+        return new CsvOptions(types, separator == null ? null : separatorCharacter(separator), headerLine, decimal);
+    }
+
+    private static Character separatorCharacter(String text) {
+        if (text.equalsIgnoreCase("tab") || text.equals("\\t")) {
+            return '\t';
+        }
+        if (text.length() != 1 || "\"\r\n".contains(text)) {
+            throw CommandFailure.usage(
+                    "--separator takes one character other than a quote or a line break, or the word tab");
+        }
+        return text.charAt(0);
+    }
+}

@@ -1,0 +1,42 @@
+package io.ibid.transfer;
+
+import io.ibid.transfer.csv.CsvOptions;
+import io.ibid.transfer.json.JsonOptions;
+import java.nio.charset.Charset;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the user has said about an import.
+ *
+ * @param collection where the documents go; only an archive can do without
+ * @param encoding null to detect it
+ */
+public record ImportOptions(
+        @Nullable String collection,
+        Conflict conflict,
+        @Nullable Charset encoding,
+        CsvOptions csv,
+        JsonOptions json) {
+
+    /** What happens to a document whose id is taken. The lower-case name is what the command line takes. */
+    public enum Conflict {
+        FAIL(""),
+        NOTHING(" ON ID CONFLICT DO NOTHING"),
+        UPDATE(" ON ID CONFLICT DO UPDATE");
+
+        private final String clause;
+
+        Conflict(String clause) {
+            this.clause = clause;
+        }
+
+        String clause() {
+            return clause;
+        }
+    }
+
+    /** Detects everything about the file, and fails at an id that is taken. */
+    public static ImportOptions into(@Nullable String collection) {
+        return new ImportOptions(collection, Conflict.FAIL, null, CsvOptions.DETECT, JsonOptions.DETECT);
+    }
+}

@@ -1,0 +1,156 @@
+package io.ibid.transfer;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.transfer.client.DatabaseClient;
+import io.ibid.transfer.csv.CsvOptions;
+import io.ibid.transfer.csv.CsvSource;
+import io.ibid.transfer.file.EntrySource;
+import io.ibid.transfer.file.FileName;
+import io.ibid.transfer.file.InputFile;
+import io.ibid.transfer.file.Warnings;
+import io.ibid.transfer.json.ArchiveSource;
+import io.ibid.transfer.json.JsonOptions;
+import io.ibid.transfer.json.JsonSource;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Count;
+import io.ibid.transfer.message.Printable;
+import io.ibid.transfer.message.Progress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** Imports one file: detects its format, validates all of it, and only then writes. One use. */
+public final class Importer {
+    private static final Pattern JSON_OR_NOTHING = Pattern.compile("\\s*([{\\[]|/[/*]|$)");
+
+    private final Path path;
+    private final FileName name;
+    private final ImportOptions options;
+    private final Feedback feedback;
+    private final Warnings warnings = new Warnings();
+
+    public Importer(Path path, ImportOptions options, Feedback feedback) {
+        this(path, FileName.of(path), options, feedback);
+    }
+
+    /** @param name what the user calls the file, which may be a temporary copy */
+    public Importer(Path path, FileName name, ImportOptions options, Feedback feedback) {
+        this.path = path;
+        this.name = name;
+        this.options = options;
+        this.feedback = feedback;
+    }
+
+    /**
+     * Imports the file.
+     *
+     * @param database gives the same client each time; not asked while the file may still turn out to be broken, except for its limits
+     * @return what was done, as a sentence
+     * @throws CommandFailure naming the line of what was refused, and how much was imported before
+     */
+    public String run(Supplier<? extends DatabaseClient> database) {
+        long startedNs = System.nanoTime();
+        try (InputFile file = InputFile.open(path, name, options.encoding(), warnings)) {
+            EntrySource source = validate(file, new Validation(file, warnings, () -> Optional.of(database.get())));
+            BatchWriter writer = new BatchWriter(database.get(), file, options.conflict());
+            try (Progress progress = watch(file, "importing", writer::processed)) {
+                source.read(writer::add);
+                writer.flush();
+            } catch (CommandFailure | IbidException failure) {
+                throw CommandFailure.failure(failure.getMessage() + "\n" + writer.describeKept());
+            }
+            return summary(writer, (System.nanoTime() - startedNs) / 1_000_000);
+        }
+    }
+
+    /** Validates the file without a database; returns the lines that tell what was detected, with the first documents. */
+    public List<String> dryRun() {
+        try (InputFile file = InputFile.open(path, name, options.encoding(), warnings)) {
+            Validation validation = new Validation(file, warnings, Optional::empty);
+            EntrySource source = validate(file, validation);
+            List<String> lines = new ArrayList<>();
+            lines.add("format: " + source.describe());
+            lines.add("encoding: " + file.describeEncoding());
+            lines.addAll(validation.preview());
+            lines.add("would import " + Count.of(validation.documents(), "document") + "; nothing was written");
+            return lines.stream().map(Printable::line).toList();
+        }
+    }
+
+    private EntrySource validate(InputFile file, Validation validation) {
+        try {
+            EntrySource source;
+            try (Progress progress = watch(file, "analysing", () -> 0)) {
+                source = detect(file);
+            }
+            try (Progress progress = watch(file, "checking", validation::documents)) {
+                validation.run(source, options.conflict() == ImportOptions.Conflict.FAIL);
+            }
+            return source;
+        } catch (CommandFailure refusal) {
+            throw refusal.exitCode() == CommandFailure.USAGE
+                    ? refusal
+                    : CommandFailure.failure(refusal.getMessage() + ". Nothing was imported.");
+        } finally {
+            warnings.reportTo(feedback::warn);
+        }
+    }
+
+    /** Shows how far the file is read from now on, and ends the read when the user cancels. */
+    private Progress watch(InputFile file, String verb, LongSupplier documents) {
+        Progress progress = feedback.beginProgress(verb);
+        file.onProgress(position -> {
+            progress.update(position, file.size(), documents.getAsLong());
+            if (feedback.cancellation().isRequested()) {
+                throw CommandFailure.failure("the import of " + file.name() + " was cancelled");
+            }
+        });
+        return progress;
+    }
+
+    /** The content decides, and the name where the content is unclear. */
+    private EntrySource detect(InputFile file) {
+        String extension = file.name().extension();
+        boolean isArchive = ArchiveSource.recognizes(file) || extension.equals("ibid");
+        boolean isNamedTable = extension.equals("csv") || extension.equals("tsv");
+        boolean isJson = JsonSource.recognizes(file)
+                || extension.equals("json")
+                || file.name().isJsonLines()
+                || (!isNamedTable && JSON_OR_NOTHING.matcher(file.sample()).lookingAt());
+        if ((isArchive || isJson) && !options.csv().equals(CsvOptions.DETECT)) {
+            throw CommandFailure.usage(
+                    "--types is for CSV, as are --separator, --header-line and --decimal; " + file.name() + " is JSON");
+        }
+        if ((isArchive || !isJson) && !options.json().equals(JsonOptions.DETECT)) {
+            throw CommandFailure.usage("--records and --keep-wrappers are for JSON; " + file.name()
+                    + (isArchive ? " is an archive" : " is a table"));
+        }
+        String collection = options.collection();
+        if (isArchive) {
+            return new ArchiveSource(file, collection, warnings);
+        }
+        if (collection == null) {
+            throw CommandFailure.usage(
+                    "missing --collection for " + file.name() + "; only an .ibid file names its own collections");
+        }
+        return isJson
+                ? new JsonSource(file, collection, options.json(), warnings)
+                : new CsvSource(file, collection, options.csv(), warnings);
+    }
+
+    private String summary(BatchWriter writer, long elapsedMs) {
+        long skipped = writer.processed() - writer.written();
+        String target =
+                options.collection() == null ? Count.of(writer.collections(), "collection") : options.collection();
+        return "imported " + Count.of(writer.written(), "document")
+                + (writer.attachments() == 0 ? "" : " and " + Count.of(writer.attachments(), "attachment"))
+                + " into " + Printable.line(target)
+                + (skipped == 0 ? "" : ", " + Count.number(skipped) + " existed already")
+                + " in " + Count.duration(elapsedMs)
+                + " (" + Count.number(Count.rate(writer.processed(), elapsedMs)) + "/s)";
+    }
+}

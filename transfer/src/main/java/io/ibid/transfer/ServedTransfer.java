@@ -1,0 +1,104 @@
+package io.ibid.transfer;
+
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.server.api.ServedDatabase;
+import io.ibid.server.http.QueryType;
+import io.ibid.server.http.Row;
+import io.ibid.server.http.Warning;
+import io.ibid.server.transfer.Transfer;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.client.DatabaseClient;
+import io.ibid.transfer.message.Progress;
+import java.io.InputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The database and the user of an import or export that a server runs for an HTTP client. */
+public final class ServedTransfer implements DatabaseClient, Feedback {
+    private final Transfer transfer;
+    private final Cancellation cancellation = new Cancellation();
+
+    public ServedTransfer(Transfer transfer) {
+        this.transfer = transfer;
+        transfer.whenCancelled(cancellation::request);
+    }
+
+    /** The server cancels the statement itself, together with {@link #cancellation}. */
+    @Override
+    public Answer execute(String statement, Value.Struct arguments, Cancellation unused) {
+        return new ServedAnswer(transfer.execute(statement, arguments));
+    }
+
+    @Override
+    public @Nullable Content openAttachment(AttachmentId id) {
+        try (HeldContent held = transfer.attachment(id).orElse(null)) {
+            return held == null ? null : new Content(held.length(), held.open());
+        }
+    }
+
+    @Override
+    public void addAttachment(InputStream content) {
+        transfer.addAttachment(content);
+    }
+
+    @Override
+    public boolean isRemote() {
+        return true; // the limits of HTTP apply
+    }
+
+    @Override
+    public void warn(String sentence) {
+        transfer.warn(sentence);
+    }
+
+    @Override
+    public Progress beginProgress(String verb) {
+        return (done, total, documents) -> transfer.reportProgress(verb, done, total, documents);
+    }
+
+    @Override
+    public Cancellation cancellation() {
+        return cancellation;
+    }
+
+    private record ServedAnswer(ServedDatabase.Outcome outcome) implements Answer {
+        @Override
+        public boolean isMutation() {
+            return outcome.type() == QueryType.MUTATION;
+        }
+
+        @Override
+        public Value.@Nullable Struct next() {
+            Row row = outcome.next();
+            return row == null ? null : row.value();
+        }
+
+        @Override
+        public List<Value> mutatedIds() {
+            return outcome.mutatedIds();
+        }
+
+        @Override
+        public long commitId() {
+            return outcome.commitId();
+        }
+
+        @Override
+        public List<String> warnings() {
+            return outcome.warnings().stream().map(Warning::description).toList();
+        }
+
+        @Override
+        public long warningsTotal() {
+            return outcome.totalWarnings();
+        }
+
+        @Override
+        public void close() {
+            outcome.close();
+        }
+    }
+}

@@ -1,0 +1,181 @@
+package io.ibid.transfer;
+
+import static io.ibid.core.threshold.TransferThreshold.UPLOAD_BYTES;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.settings.Catalogue;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.value.BinaryForm;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Nesting;
+import io.ibid.core.value.Value;
+import io.ibid.transfer.client.Answer;
+import io.ibid.transfer.client.DatabaseClient;
+import io.ibid.transfer.file.Entry;
+import io.ibid.transfer.file.EntrySource;
+import io.ibid.transfer.file.InputFile;
+import io.ibid.transfer.file.RecordLimit;
+import io.ibid.transfer.file.TypedDocument;
+import io.ibid.transfer.file.Warnings;
+import io.ibid.transfer.message.CommandFailure;
+import io.ibid.transfer.message.Count;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reads a whole file and refuses what the database would refuse, so that a broken file is not imported in part. One use. */
+final class Validation {
+    private static final int PREVIEW_DOCUMENTS = 5;
+    private static final int PREVIEW_CHARACTERS = 500;
+
+    private final InputFile file;
+    private final Warnings warnings;
+    private final Supplier<Optional<DatabaseClient>> database;
+    private final List<String> preview = new ArrayList<>();
+    private long documentBytesMax = RecordLimit.STANDARD_DOCUMENT_BYTES;
+    private long documents;
+    private long documentsWithId;
+    private @Nullable Long firstLineWithoutId;
+
+    /** @param database asked only about an entry beyond the standard limits; empty in a dry run */
+    Validation(InputFile file, Warnings warnings, Supplier<Optional<DatabaseClient>> database) {
+        this.file = file;
+        this.warnings = warnings;
+        this.database = database;
+    }
+
+    void run(EntrySource source, boolean requiresUniqueIds) {
+        try (DuplicateIds ids = new DuplicateIds()) {
+            source.read(entry -> {
+                switch (entry) {
+                    case Entry.Document document -> {
+                        check(document);
+                        if (requiresUniqueIds) {
+                            ids.add(document);
+                        }
+                    }
+                    case Entry.Attachment attachment -> check(attachment);
+                    case Entry.Index index -> {}
+                }
+            });
+            ids.requireNone(source, file);
+        }
+        if (documents == 0) {
+            warnings.add(file.name() + " holds no documents");
+        } else if (firstLineWithoutId != null && documentsWithId > 0) {
+            warnings.add(file.at(
+                    firstLineWithoutId,
+                    "this document has no _id, though others have; " + Count.of(documents - documentsWithId, "id")
+                            + " will be generated"));
+        }
+    }
+
+    private void check(Entry.Document document) {
+        Value.Struct fields = document.content().fields();
+        if (Nesting.depth(fields) > Nesting.MAX) {
+            throw file.failure(document.line(), "the document is nested deeper than " + Nesting.MAX + " levels");
+        }
+        if (document.content().types().isEmpty() && StoreThreshold.FIELD_PATH_KEYS.isExceededBy(pathKeys(fields))) {
+            throw file.failure(
+                    document.line(),
+                    "the document has objects nested deeper than " + StoreThreshold.FIELD_PATH_KEYS.value()
+                            + " levels");
+        }
+        checkId(document);
+        checkSize(document);
+        if (documents++ < PREVIEW_DOCUMENTS) {
+            preview.add(Warnings.shorten(Json.write(fields), PREVIEW_CHARACTERS));
+        }
+    }
+
+    /** The number of names in the longest path to a field. */
+    private static int pathKeys(Value.Struct object) {
+        int keys = 0;
+        for (int i = 0; i < object.size(); i++) {
+            keys = Math.max(keys, 1 + (object.value(i) instanceof Value.Struct inner ? pathKeys(inner) : 0));
+        }
+        return keys;
+    }
+
+    private void checkId(Entry.Document document) {
+        if (document.id().equals(Value.MISSING)) {
+            if (firstLineWithoutId == null) {
+                firstLineWithoutId = document.line();
+                warnOfMisspeltId(document);
+            }
+            return;
+        }
+        try {
+            DocumentId.of(document.id());
+            documentsWithId++;
+        } catch (IbidException invalid) {
+            throw file.failure(
+                    document.line(),
+                    "the _id " + Warnings.shorten(Json.write(document.id()), 60) + " is invalid: "
+                            + invalid.getMessage());
+        }
+    }
+
+    private void warnOfMisspeltId(Entry.Document document) {
+        Value.Struct fields = document.content().fields();
+        for (int i = 0; i < fields.size(); i++) {
+            if (fields.name(i).strip().equalsIgnoreCase("_id")) {
+                warnings.add(file.at(
+                        document.line(), Warnings.quote(fields.name(i)) + " is not _id, so ids will be generated"));
+            }
+        }
+    }
+
+    private void checkSize(Entry.Document document) {
+        // A character takes at most three bytes, so most documents need not be measured.
+        if (document.bytes() * 3 <= documentBytesMax) {
+            return;
+        }
+        long bytes = BinaryForm.encode(TypedDocument.without(document.content().fields(), "_id")).length;
+        if (bytes > documentBytesMax) {
+            database.get().ifPresent(this::readDocumentLimit);
+        }
+        if (bytes > documentBytesMax) {
+            throw file.failure(
+                    document.line(),
+                    "the document that begins here takes " + Count.number(bytes)
+                            + " bytes, and the limit of a document is " + Count.number(documentBytesMax) + " bytes ("
+                            + Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES.name() + "); split it");
+        }
+    }
+
+    private void readDocumentLimit(DatabaseClient client) {
+        String name = Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES.name();
+        try (Answer answer = client.execute("SHOW " + name, Value.Struct.EMPTY)) {
+            Value.Struct row = answer.next();
+            if (row != null && row.get(name) instanceof Value.Int(long bytes)) {
+                documentBytesMax = bytes;
+            }
+        } catch (IbidException | CommandFailure refused) { // only an administrator may read settings
+            warnings.add("cannot read " + name + ", so its default applies: "
+                    + String.valueOf(refused.getMessage()).lines().findFirst().orElse(""));
+        }
+    }
+
+    private void check(Entry.Attachment attachment) {
+        if (UPLOAD_BYTES.isExceededBy(attachment.length())
+                && database.get().filter(DatabaseClient::isRemote).isPresent()) {
+            throw file.failure(
+                    attachment.line(),
+                    "the attachment has " + Count.bytes(attachment.length()) + ", and a server accepts "
+                            + Count.bytes(UPLOAD_BYTES.value()) + " over HTTP; import the archive with --data");
+        }
+    }
+
+    long documents() {
+        return documents;
+    }
+
+    /** The first few documents as JSON, shortened. */
+    List<String> preview() {
+        return preview;
+    }
+}

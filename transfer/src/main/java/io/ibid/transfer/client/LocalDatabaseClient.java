@@ -1,0 +1,42 @@
+package io.ibid.transfer.client;
+
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.statement.Caller;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/** A database that this process has open. */
+public class LocalDatabaseClient implements DatabaseClient {
+    private final OpenDatabase database;
+
+    public LocalDatabaseClient(OpenDatabase database) {
+        this.database = database;
+    }
+
+    @Override
+    public Answer execute(String statement, Value.Struct arguments, Cancellation cancellation) {
+        ExecuteOptions options = new ExecuteOptions(null, 0, cancellation::isRequested, Caller.SDK);
+        return new LocalAnswer(database.execute(statement, arguments, options));
+    }
+
+    @Override
+    public @Nullable Content openAttachment(AttachmentId id) {
+        try (HeldContent held = database.attachments().find(id).orElse(null)) {
+            return held == null ? null : new Content(held.length(), held.open());
+        }
+    }
+
+    @Override
+    public void addAttachment(InputStream content) {
+        database.attachments().add(content).close();
+    }
+
+    @Override
+    public boolean isRemote() {
+        return false;
+    }
+}

@@ -1,0 +1,146 @@
+package io.ibid.transfer.csv;
+
+import de.siegmar.fastcsv.writer.CsvWriter;
+import de.siegmar.fastcsv.writer.LineDelimiter;
+import de.siegmar.fastcsv.writer.QuoteStrategy;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.core.value.ValueOrder;
+import io.ibid.transfer.file.DocumentWriter;
+import io.ibid.transfer.file.TypedDocument;
+import io.ibid.transfer.file.Warnings;
+import io.ibid.transfer.message.Printable;
+import java.io.BufferedReader;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Writes documents as a table by RFC 4180: {@code _id} first, then the other fields by name. The columns are known only after the last
+ * document, so the documents wait as JSON lines in a temporary file. {@link CellText} protects the texts.
+ */
+public final class CsvDocumentWriter implements DocumentWriter {
+    private final Writer out;
+    private final char separator;
+    private final UnaryOperator<String> escaping;
+    private final Warnings warnings;
+    private final Path spoolFile;
+    private final BufferedWriter spool;
+    private final SortedSet<String> fields = new TreeSet<>(
+            Comparator.comparing((String name) -> !name.equals("_id")).thenComparing(ValueOrder.KEYS));
+
+    /**
+     * @param isTerminal whether control characters are escaped; CSV has no escapes, so an import would not undo that
+     * @param scratch the folder for the temporary file
+     */
+    public CsvDocumentWriter(Writer out, char separator, boolean isTerminal, Path scratch, Warnings warnings)
+            throws IOException {
+        this.out = out;
+        this.separator = separator;
+        this.escaping = isTerminal ? Printable::lines : UnaryOperator.identity();
+        this.warnings = warnings;
+        this.spoolFile = Files.createTempFile(scratch, ".ibid-export-", ".jsonl");
+        this.spool = Files.newBufferedWriter(spoolFile);
+    }
+
+    @Override
+    public void add(TypedDocument typed) throws IOException {
+        Value.Struct document = typed.fields();
+        for (int i = 0; i < document.size(); i++) {
+            fields.add(document.name(i));
+            warnOfLoss(document.name(i), document.value(i));
+        }
+        spool.append(Json.write(document)).append('\n');
+    }
+
+    private void warnOfLoss(String field, Value value) {
+        if (value instanceof Value.Null) {
+            warnings.add("null in the field " + field
+                    + " is written as an empty cell, which an import reads as a missing field");
+        } else if (value instanceof Value.Struct || value instanceof Value.Array) {
+            warnings.add("an object or list in the field " + field
+                    + " is written as JSON, which only import --types reads back");
+        }
+    }
+
+    @Override
+    public void finish() throws IOException {
+        spool.close();
+        if (fields.isEmpty()) {
+            return; // a header without names would be no table
+        }
+        Row row = new Row(fields.size());
+        // The writer is not closed: that would close the target.
+        CsvWriter table = CsvWriter.builder()
+                .fieldSeparator(separator)
+                .lineDelimiter(LineDelimiter.CRLF)
+                .quoteStrategy(row)
+                .build(out);
+        try (BufferedReader lines = Files.newBufferedReader(spoolFile)) {
+            row.write(fields.stream().<Value>map(Value::of).toList(), table);
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                row.write(
+                        fields.stream()
+                                .map(((Value.Struct) Json.parse(line))::get)
+                                .toList(),
+                        table);
+            }
+            table.flush();
+        } catch (UncheckedIOException unwritable) { // thrown by the CSV writer
+            throw unwritable.getCause();
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            spool.close();
+        } finally {
+            Files.delete(spoolFile);
+        }
+    }
+
+    /** Writes one row at a time, and tells the CSV writer which of its cells need quotes beyond those that the format demands. */
+    private final class Row implements QuoteStrategy {
+        private final boolean[] isText;
+
+        Row(int width) {
+            this.isText = new boolean[width];
+        }
+
+        void write(List<Value> values, CsvWriter table) {
+            List<@Nullable String> cells = new ArrayList<>(values.size());
+            for (Value value : values) {
+                isText[cells.size()] = value instanceof Value.Text;
+                cells.add(
+                        switch (value) {
+                            case Value.Missing missing -> null;
+                            case Value.Null none -> null;
+                            case Value.Text(String text) -> escaping.apply(CellText.protect(text));
+                            default -> Printable.json(value);
+                        });
+            }
+            table.writeRecord(cells);
+        }
+
+        @Override
+        public boolean quoteEmpty(int line, int column) {
+            return true;
+        }
+
+        @Override
+        public boolean quoteValue(int line, int column, String cell) {
+            return isText[column] && CellText.needsQuotes(cell);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+package io.ibid.transfer.csv;
+
+import de.siegmar.fastcsv.reader.AbstractBaseCsvCallbackHandler;
+import de.siegmar.fastcsv.reader.CsvParseException;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
+import io.ibid.transfer.file.InputFile;
+import io.ibid.transfer.file.RecordLimit;
+import io.ibid.transfer.message.CommandFailure;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.Reader;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/** One pass over the rows of a table. Leaves out the rows that have only blanks and separators. */
+final class CsvRows implements AutoCloseable {
+    /** How the parser's messages name a line. */
+    private static final Pattern PLACE = Pattern.compile(" ?\\(?record starting at line \\d+\\)?");
+
+    private final InputFile file;
+    private final long linesBefore;
+    private final boolean areQuotesMeaningless;
+    private final CsvReader<CsvRow> reader;
+    private final Iterator<CsvRow> rows;
+    /** Where the row begins that is being read. */
+    private long line;
+
+    /** Takes over the text, and begins at the dialect's header. */
+    CsvRows(InputFile file, Reader text, CsvDialect dialect) {
+        this.file = file;
+        this.linesBefore = dialect.headerLine() - 1;
+        this.areQuotesMeaningless = dialect.quotesEverything();
+        this.reader = CsvReader.builder()
+                .fieldSeparator(dialect.separator())
+                .extraFieldStrategy(
+                        FieldMismatchStrategy.IGNORE) // counted by the caller, whose message can name the header
+                .missingFieldStrategy(FieldMismatchStrategy.IGNORE)
+                .allowUnclosedQuote(false)
+                .trimWhitespacesAroundQuotes(true)
+                .maxBufferSize(RecordLimit.bytes())
+                .build(new Collector(), skipLines(text, linesBefore));
+        this.rows = reader.iterator();
+    }
+
+    /** The lines above the header need not be CSV, so the parser never sees them. */
+    private static Reader skipLines(Reader text, long lines) {
+        BufferedReader rest = new BufferedReader(text);
+        try {
+            for (long skipped = 0; skipped < lines; skipped++) {
+                if (rest.readLine() == null) {
+                    break;
+                }
+            }
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable); // the readers of an InputFile throw none
+        }
+        return rest;
+    }
+
+    /** The next row, or null after the last one. */
+    @Nullable
+    CsvRow next() {
+        try {
+            while (rows.hasNext()) {
+                CsvRow row = rows.next();
+                if (row.usedWidth() > 0) {
+                    return row;
+                }
+            }
+            return null;
+        } catch (CsvParseException broken) {
+            throw explain(broken);
+        }
+    }
+
+    /** The parser wraps whatever is thrown while it reads a row. */
+    private CommandFailure explain(CsvParseException broken) {
+        Throwable cause = broken;
+        while (cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        if (cause instanceof CommandFailure failure) {
+            return failure;
+        }
+        String problem = String.valueOf(cause.getMessage());
+        return file.failure(
+                line,
+                problem.contains("buffer size")
+                        ? RecordLimit.problem() + "; look for a missing closing quote"
+                        : PLACE.matcher(problem).replaceFirst(""));
+    }
+
+    @Override
+    public void close() {
+        try {
+            reader.close();
+        } catch (IOException unclosable) {
+            throw CommandFailure.failure("cannot close " + file.name() + ": " + unclosable.getMessage());
+        }
+    }
+
+    private final class Collector extends AbstractBaseCsvCallbackHandler<CsvRow> {
+        private List<CsvRow.Cell> cells = new ArrayList<>();
+        private long bytes;
+
+        @Override
+        protected void handleBegin(long startingLineNumber) {
+            line = linesBefore + startingLineNumber;
+            cells = new ArrayList<>(cells.size());
+            bytes = 0;
+        }
+
+        @Override
+        protected void handleField(int index, char[] buffer, int offset, int length, boolean quoted) {
+            String text = new String(buffer, offset, length);
+            // Parsed JSON takes many times the memory of its text.
+            bytes += RecordLimit.VALUE_BYTES + (CellText.mayBeContainer(text) ? 8L * length : length);
+            if (RecordLimit.isExceededBy(bytes)) {
+                throw file.failure(line, RecordLimit.problem());
+            }
+            cells.add(new CsvRow.Cell(quoted ? text : CellText.trim(text), quoted && !areQuotesMeaningless));
+        }
+
+        @Override
+        protected CsvRow buildRecord() {
+            return new CsvRow(line, cells, bytes);
+        }
+    }
+}

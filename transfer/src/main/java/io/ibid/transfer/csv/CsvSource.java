@@ -1,0 +1,115 @@
+package io.ibid.transfer.csv;
+
+import io.ibid.core.value.Value;
+import io.ibid.transfer.file.Entry;
+import io.ibid.transfer.file.EntrySource;
+import io.ibid.transfer.file.InputFile;
+import io.ibid.transfer.file.TypedDocument;
+import io.ibid.transfer.file.Warnings;
+import io.ibid.transfer.message.CommandFailure;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The rows of a table as documents. An empty cell leaves its field out. */
+public final class CsvSource implements EntrySource {
+    private static final Pattern TOTAL = Pattern.compile("(?i)(grand )?(totals?|sum|summe|gesamt):?");
+
+    private final InputFile file;
+    private final String collection;
+    private final Warnings warnings;
+    private final CsvDialect dialect;
+    private final CsvHeader header;
+    private final List<ColumnType> columns;
+
+    /** With {@link CsvOptions#types}, reads the whole file to find the type of each column. */
+    public CsvSource(InputFile file, String collection, CsvOptions options, Warnings warnings) {
+        this.file = file;
+        this.collection = collection;
+        this.warnings = warnings;
+        this.dialect = CsvDialect.detect(file, options, warnings);
+        this.header = readHeader();
+        this.columns = header.names().stream()
+                .map(name -> new ColumnType(name, dialect.separator()))
+                .toList();
+        if (options.types()) {
+            findTypes(options.decimal());
+        }
+    }
+
+    private CsvHeader readHeader() {
+        try (CsvRows rows = new CsvRows(file, file.openText(), dialect)) {
+            CsvRow row = rows.next();
+            if (row == null) {
+                throw CommandFailure.failure(file.name() + " is empty from line " + dialect.headerLine()
+                        + " on; a table needs a line that names the fields");
+            }
+            if (CellText.isNumber(row.firstText())) {
+                warnings.add(file.at(row.line(), "this line is taken as the header, though it begins with a number"));
+            }
+            return new CsvHeader(file, row);
+        }
+    }
+
+    private void findTypes(@Nullable DecimalMark given) {
+        forEachRow(row -> {
+            for (int i = 0; i < row.usedWidth(); i++) {
+                if (!row.cells().get(i).isEmpty()) {
+                    columns.get(i).observe(row.line(), row.cells().get(i));
+                }
+            }
+        });
+        DecimalMark ofTable = ColumnType.provenMark(columns);
+        columns.forEach(column -> column.decide(given, ofTable, file, warnings));
+    }
+
+    /** Returns the last row below the header, if there is one. */
+    private @Nullable CsvRow forEachRow(Consumer<CsvRow> consumer) {
+        try (CsvRows rows = new CsvRows(file, file.openText(), dialect)) {
+            rows.next(); // the header
+            CsvRow last = null;
+            for (CsvRow row = rows.next(); row != null; row = rows.next()) {
+                header.requireFit(row);
+                consumer.accept(row);
+                last = row;
+            }
+            return last;
+        }
+    }
+
+    @Override
+    public String describe() {
+        return dialect.describe() + ", columns "
+                + columns.stream().map(ColumnType::describe).collect(Collectors.joining(", "));
+    }
+
+    @Override
+    public void read(Consumer<Entry> consumer) {
+        CsvRow last = forEachRow(row -> consumer.accept(
+                new Entry.Document(row.line(), collection, TypedDocument.plain(document(row)), row.bytes())));
+        if (last != null && TOTAL.matcher(last.firstText()).matches()) {
+            warnings.add(
+                    file.at(last.line(), "the last row looks like a row of totals, and is imported like the others"));
+        }
+    }
+
+    private Value.Struct document(CsvRow row) {
+        int width = row.usedWidth();
+        Value.Struct.Builder document = Value.Struct.builder(width);
+        for (int i = 0; i < width; i++) {
+            CsvRow.Cell cell = row.cells().get(i);
+            if (cell.isEmpty()) {
+                continue;
+            }
+            String name = header.names().get(i);
+            if (header.isNameless(i)) {
+                warnings.add(
+                        file.name() + ": column " + (i + 1) + " has no name in the header, and is imported as " + name);
+            }
+            document.put(name, columns.get(i).read(cell));
+        }
+        return document.build();
+    }
+}

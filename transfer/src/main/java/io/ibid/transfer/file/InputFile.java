@@ -1,0 +1,198 @@
+package io.ibid.transfer.file;
+
+import static io.ibid.core.threshold.TransferThreshold.IMPORT_SAMPLE_BYTES;
+
+import io.ibid.transfer.message.CommandFailure;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.Reader;
+import java.nio.charset.Charset;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+import org.jspecify.annotations.Nullable;
+
+/** A file to import, as text that can be read several times. Undoes gzip and the encoding. A pipe is copied to a temporary file. */
+public final class InputFile implements AutoCloseable {
+    private static final String SAVE_AS_CSV = "save the sheet as CSV, and import that";
+    private static final String UNPACK = "unpack it first; only gzip is read directly";
+
+    /** Files that are no text, by the hexadecimal digits with which they begin. */
+    private static final Map<String, String> BINARY_FORMATS = Map.of(
+            "504b0304", "a zip archive or a spreadsheet; unpack it, or " + SAVE_AS_CSV,
+            "d0cf11e0", "a spreadsheet; " + SAVE_AS_CSV,
+            "28b52ffd", "compressed with zstd; " + UNPACK,
+            "fd377a585a", "compressed with xz; " + UNPACK,
+            "425a68393141", "compressed with bzip2; " + UNPACK,
+            "377abcaf", "compressed with 7-Zip; " + UNPACK,
+            "5041523115", "a Parquet file; convert it to CSV or JSON",
+            "53514c69746520666f726d6174", "a SQLite database; export its tables as CSV or JSON");
+
+    private final FileName name;
+    private final Path content;
+    private final boolean isCopy;
+    private final long size;
+    private final boolean isGzip;
+    private final Charset encoding;
+    private final String sample;
+    private final boolean isSampleWhole;
+    private LongConsumer progress = position -> {};
+
+    private InputFile(FileName name, Path content, boolean isCopy, @Nullable Charset given, Warnings warnings)
+            throws IOException {
+        this.name = name;
+        this.content = content;
+        this.isCopy = isCopy;
+        this.size = Files.size(content);
+        try (InputStream in = Files.newInputStream(content)) {
+            this.isGzip = HexFormat.of().formatHex(in.readNBytes(2)).equals("1f8b");
+        }
+        byte[] start;
+        try (InputStream in = openBytes()) {
+            start = in.readNBytes(IMPORT_SAMPLE_BYTES.intValue());
+        }
+        refuseBinary(start);
+        this.isSampleWhole = !IMPORT_SAMPLE_BYTES.isReachedBy(start.length);
+        this.encoding = given == null ? Encodings.ofSample(start, isSampleWhole) : given;
+        this.sample = new String(start, encoding).replaceFirst("^\uFEFF", "");
+        if (given == null && encoding.equals(Encodings.WESTERN)) {
+            Matcher word =
+                    Pattern.compile("\\w{0,20}[^\\x00-\\x7F]\\p{L}{0,20}").matcher(sample);
+            warnings.add(name + " is not UTF-8, and is read as " + encoding
+                    + (word.find() ? ", which gives " + Warnings.quote(word.group()) : "")
+                    + "; --encoding names another encoding");
+        }
+    }
+
+    /**
+     * @param file {@code -} for stdin
+     * @param encoding null to detect it
+     */
+    public static InputFile open(Path file, FileName name, @Nullable Charset encoding, Warnings warnings) {
+        if (Files.isDirectory(file)) {
+            throw CommandFailure.failure(file + " is a folder");
+        }
+        try {
+            if (file.toString().equals("-")) {
+                return copyOf(System.in, new FileName("stdin"), encoding, warnings);
+            }
+            // On some systems, a second open of /dev/stdin continues where the first one has stopped.
+            if (Files.isRegularFile(file) && !file.startsWith("/dev/stdin") && !file.startsWith("/dev/fd")) {
+                return new InputFile(name, file, false, encoding, warnings);
+            }
+            try (InputStream pipe = Files.newInputStream(file)) {
+                return copyOf(pipe, name, encoding, warnings);
+            }
+        } catch (NoSuchFileException missing) {
+            throw CommandFailure.failure("there is no file " + missing.getFile());
+        } catch (IOException unreadable) {
+            throw TextReader.unreadable(file.toString(), unreadable);
+        }
+    }
+
+    private static InputFile copyOf(InputStream pipe, FileName name, @Nullable Charset encoding, Warnings warnings)
+            throws IOException {
+        Path copy = Files.createTempFile("ibid-import-", null);
+        try {
+            try (OutputStream out = Files.newOutputStream(copy)) {
+                pipe.transferTo(out);
+            }
+            return new InputFile(name, copy, true, encoding, warnings);
+        } catch (IOException | RuntimeException failure) {
+            Files.delete(copy);
+            throw failure;
+        }
+    }
+
+    private void refuseBinary(byte[] start) {
+        if (name.isSpreadsheet()) {
+            throw CommandFailure.failure(name + " is a spreadsheet; " + SAVE_AS_CSV);
+        }
+        String hex = HexFormat.of().formatHex(start, 0, Math.min(16, start.length));
+        BINARY_FORMATS.forEach((magic, what) -> {
+            if (hex.startsWith(magic)) {
+                throw CommandFailure.failure(name + " is " + what);
+            }
+        });
+    }
+
+    private InputStream openBytes() throws IOException {
+        InputStream counted = new FilterInputStream(Files.newInputStream(content)) {
+            private long position;
+
+            @Override
+            public int read(byte[] target, int offset, int length) throws IOException {
+                int count = super.read(target, offset, length);
+                position += Math.max(count, 0);
+                progress.accept(position);
+                return count;
+            }
+        };
+        return isGzip ? new GZIPInputStream(counted, 1 << 16) : counted;
+    }
+
+    /** The text from its beginning. Its reads fail with a {@link CommandFailure}. */
+    public Reader openText() {
+        try {
+            String remedy = "save the file as UTF-8, or name its encoding, such as --encoding windows-1252";
+            return new TextReader(openBytes(), encoding, name.toString(), remedy);
+        } catch (IOException unreadable) {
+            throw TextReader.unreadable(name.toString(), unreadable);
+        }
+    }
+
+    /** From now on tells the listener how many of the {@link #size} bytes a reader has read. What the listener throws ends the read. */
+    public void onProgress(LongConsumer listener) {
+        progress = listener;
+    }
+
+    public FileName name() {
+        return name;
+    }
+
+    public long size() {
+        return size;
+    }
+
+    /** The beginning of the text. */
+    public String sample() {
+        return sample;
+    }
+
+    public boolean isSampleWhole() {
+        return isSampleWhole;
+    }
+
+    /** Such as {@code UTF-8, gzip}. */
+    public String describeEncoding() {
+        return encoding + (isGzip ? ", gzip" : "");
+    }
+
+    /** A message about a line of this file. */
+    public String at(long line, String sentence) {
+        return name + ", line " + line + ": " + sentence;
+    }
+
+    public CommandFailure failure(long line, String problem) {
+        return CommandFailure.failure(at(line, problem));
+    }
+
+    @Override
+    public void close() {
+        try {
+            if (isCopy) {
+                Files.delete(content);
+            }
+        } catch (IOException kept) {
+            throw CommandFailure.failure("cannot delete the temporary file " + content + ": " + kept.getMessage());
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.ibid.transfer.file;
+
+import static io.ibid.core.threshold.TransferThreshold.IMPORT_RECORD_BYTES;
+
+import io.ibid.core.settings.Catalogue;
+import io.ibid.core.value.Value;
+import io.ibid.transfer.message.Count;
+
+/** Bounds the memory of one record while it is read, so that a missing bracket or a huge record is refused and does not fill the heap. */
+public final class RecordLimit {
+    /** What a value costs in the heap besides its characters, roughly. */
+    public static final int VALUE_BYTES = 48;
+
+    /** The size that a stored document may have unless the database is set up otherwise. */
+    public static final long STANDARD_DOCUMENT_BYTES =
+            ((Value.Int) Catalogue.DOCUMENT_SIZE_HARD_LIMIT_BYTES.standard()).value();
+
+    private static final long HEAP_SHARE = Runtime.getRuntime().maxMemory() / 8;
+
+    private RecordLimit() {}
+
+    public static int bytes() {
+        return (int) Math.min(HEAP_SHARE, IMPORT_RECORD_BYTES.value());
+    }
+
+    public static boolean isExceededBy(long bytes) {
+        return IMPORT_RECORD_BYTES.isExceededBy(bytes) || bytes > HEAP_SHARE;
+    }
+
+    /** The refusal of a record. */
+    public static String problem() {
+        return "the record that begins here is too large: the limit of a document is " + (STANDARD_DOCUMENT_BYTES >> 20)
+                + " MiB, and reading one may take " + Count.bytes(bytes()) + " of memory"
+                + (HEAP_SHARE < IMPORT_RECORD_BYTES.value() ? " (an eighth of -Xmx)" : "");
+    }
+}

@@ -1,0 +1,199 @@
+package io.ibid.transfer.file;
+
+import io.ibid.core.query.syntax.Notation;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A document, and the types of its fields as far as JSON cannot tell them.
+ *
+ * @param types what the DQL function {@code field_types} lists
+ */
+public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
+
+    /** The constants are the names that {@code field_types} uses. */
+    public enum Type {
+        REGISTER,
+        MAP,
+        COUNTER,
+        PN_COUNTER,
+        ATTACHMENT,
+        BINARY;
+
+        private boolean fits(Value value) {
+            return switch (this) {
+                case REGISTER, MAP -> value instanceof Value.Struct;
+                case COUNTER -> value instanceof Value.Int;
+                case PN_COUNTER -> value instanceof Value.Int || value instanceof Value.Float;
+                case ATTACHMENT -> AttachmentToken.is(value);
+                case BINARY -> value instanceof Value.Binary || value instanceof Value.Text;
+            };
+        }
+    }
+
+    /** @param path field names and array indexes */
+    public record TypedPath(List<Value> path, Type type) {
+        /** The names of the path, with dots between them. */
+        public String name() {
+            return path.stream()
+                    .map(step -> step instanceof Value.Text(String name) ? "." + name : "[]")
+                    .collect(Collectors.joining())
+                    .substring(1);
+        }
+    }
+
+    public static TypedDocument plain(Value.Struct fields) {
+        return new TypedDocument(fields, List.of());
+    }
+
+    /**
+     * Joins a document with its result of {@code field_types}. Base64 texts that JSON has made of binary values become binary again.
+     *
+     * @throws IllegalArgumentException when the two do not belong together
+     */
+    public static TypedDocument of(Value.Struct fields, Value fieldTypes) {
+        if (fieldTypes.equals(Value.MISSING)) {
+            return plain(fields);
+        }
+        if (!(fieldTypes instanceof Value.Array(List<Value> entries))) {
+            throw new IllegalArgumentException("the types are not a list");
+        }
+        List<TypedPath> types =
+                entries.stream().map(entry -> parse(entry, fields)).toList();
+        Set<List<Value>> binaries = types.stream()
+                .filter(typed -> typed.type() == Type.BINARY)
+                .map(TypedPath::path)
+                .collect(Collectors.toSet());
+        Value restored = binaries.isEmpty() ? fields : decode(fields, new ArrayList<>(), binaries);
+        return new TypedDocument((Value.Struct) restored, types);
+    }
+
+    private static TypedPath parse(Value entry, Value.Struct fields) {
+        if (entry instanceof Value.Struct struct
+                && struct.get("path") instanceof Value.Array(List<Value> path)
+                && !path.isEmpty()) {
+            for (Type type : Type.values()) {
+                if (struct.get("type").equals(Value.of(type.name()))
+                        && type.fits(valueAt(fields, path))
+                        && (type == Type.BINARY || path.stream().allMatch(Value.Text.class::isInstance))) {
+                    return new TypedPath(path, type);
+                }
+            }
+        }
+        throw new IllegalArgumentException(Json.write(entry) + " does not describe a field of the document");
+    }
+
+    private static Value valueAt(Value document, List<Value> path) {
+        Value value = document;
+        for (Value step : path) {
+            value = switch (value) {
+                case Value.Struct struct when step instanceof Value.Text(String name) -> struct.get(name);
+                case Value.Array(List<Value> elements)
+                when step instanceof Value.Int(long index) && index >= 0 && index < elements.size() ->
+                    elements.get((int) index);
+                default -> Value.MISSING;
+            };
+        }
+        return value;
+    }
+
+    private static Value decode(Value value, List<Value> path, Set<List<Value>> binaries) {
+        switch (value) {
+            case Value.Text(String base64)
+            when binaries.contains(path) -> {
+                return new Value.Binary(Base64.getDecoder().decode(base64));
+            }
+            case Value.Array(List<Value> elements) -> {
+                List<Value> decoded = new ArrayList<>(elements.size());
+                for (Value element : elements) {
+                    path.add(Value.of(decoded.size()));
+                    decoded.add(decode(element, path, binaries));
+                    path.removeLast();
+                }
+                return new Value.Array(decoded);
+            }
+            case Value.Struct struct -> {
+                Value.Struct.Builder decoded = Value.Struct.builder(struct.size());
+                for (int i = 0; i < struct.size(); i++) {
+                    path.add(Value.of(struct.name(i)));
+                    decoded.put(struct.name(i), decode(struct.value(i), path, binaries));
+                    path.removeLast();
+                }
+                return decoded.build();
+            }
+            default -> {
+                return value;
+            }
+        }
+    }
+
+    /** The fields without one of them. */
+    public static Value.Struct without(Value.Struct fields, String name) {
+        if (fields.indexOf(name) < 0) {
+            return fields;
+        }
+        Value.Struct.Builder others = Value.Struct.builder(fields.size() - 1);
+        for (int i = 0; i < fields.size(); i++) {
+            if (!fields.name(i).equals(name)) {
+                others.put(fields.name(i), fields.value(i));
+            }
+        }
+        return others.build();
+    }
+
+    /** The types in the form that {@link #of} takes. */
+    public Value fieldTypes() {
+        return new Value.Array(types.stream()
+                .<Value>map(typed -> Value.Struct.builder()
+                        .put("path", new Value.Array(typed.path()))
+                        .put("type", Value.of(typed.type().name()))
+                        .build())
+                .toList());
+    }
+
+    /** The contents that the document's attachment tokens name. */
+    public List<AttachmentId> attachments() {
+        return types.stream()
+                .filter(typed -> typed.type() == Type.ATTACHMENT)
+                .flatMap(typed -> Stream.ofNullable(AttachmentToken.idOf(valueAt(fields, typed.path()))))
+                .toList();
+    }
+
+    /** What an INSERT has to declare, such as {@code (`a` MAP (`n` COUNTER))}; empty when it needs no declarations. */
+    public String declarations() {
+        return types.isEmpty()
+                ? ""
+                : declarations(
+                        types.stream()
+                                .filter(typed -> typed.type() != Type.BINARY)
+                                .toList(),
+                        0);
+    }
+
+    private static String declarations(List<TypedPath> types, int depth) {
+        Map<String, List<TypedPath>> byField = types.stream()
+                .filter(typed -> typed.path().size() > depth)
+                .collect(Collectors.groupingBy(
+                        typed -> ((Value.Text) typed.path().get(depth)).value(), TreeMap::new, Collectors.toList()));
+        StringJoiner fields = new StringJoiner(", ", "(", ")").setEmptyValue("");
+        byField.forEach((name, inside) -> {
+            String children = declarations(inside, depth + 1);
+            StringBuilder field = new StringBuilder();
+            Notation.name(field, name);
+            fields.add(field.append(' ')
+                    .append(children.isEmpty() ? inside.getFirst().type() : "MAP " + children));
+        });
+        return fields.toString();
+    }
+}

@@ -1,0 +1,64 @@
+package io.ibid.transfer.file;
+
+import static io.ibid.core.threshold.TransferThreshold.TRANSFER_LISTED_WARNINGS;
+
+import io.ibid.transfer.message.Count;
+import io.ibid.transfer.message.Printable;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** The warnings of one import or export: for each topic the first one, and how often the topic came up. */
+public final class Warnings {
+    private final Map<String, Warning> byTopic = new LinkedHashMap<>();
+    private long unlisted;
+
+    private static final class Warning {
+        final String sentence;
+        long repetitions;
+
+        Warning(String sentence) {
+            this.sentence = sentence;
+        }
+    }
+
+    /** Adds a warning that is its own topic. */
+    public void add(String sentence) {
+        add(sentence, () -> sentence);
+    }
+
+    /** Adds a warning, or counts it when the topic has one. */
+    public void add(String topic, Supplier<String> sentence) {
+        Warning first = byTopic.get(topic);
+        if (first != null) {
+            first.repetitions++;
+        } else if (TRANSFER_LISTED_WARNINGS.isReachedBy(byTopic.size())) {
+            unlisted++;
+        } else {
+            byTopic.put(topic, new Warning(sentence.get()));
+        }
+    }
+
+    public void reportTo(Consumer<String> user) {
+        for (Warning warning : byTopic.values()) {
+            String times = warning.repetitions == 0 ? "" : " (" + Count.of(warning.repetitions + 1, "time") + ")";
+            user.accept(Printable.line(warning.sentence) + times);
+        }
+        if (unlisted > 0) {
+            user.accept("and " + Count.number(unlisted) + " more");
+        }
+    }
+
+    /** A value in quotes, shortened to the length that a message can take. */
+    public static String quote(String text) {
+        return '"' + shorten(text, 60) + '"';
+    }
+
+    /** At most so many characters of a text, with an ellipsis when there are more. */
+    public static String shorten(String text, int characters) {
+        return text.codePointCount(0, text.length()) <= characters
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, characters)) + "…";
+    }
+}

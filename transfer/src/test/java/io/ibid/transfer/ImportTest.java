@@ -1,0 +1,283 @@
+package io.ibid.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.transfer.csv.CsvOptions;
+import io.ibid.transfer.csv.DecimalMark;
+import io.ibid.transfer.file.TypedDocument;
+import io.ibid.transfer.json.JsonOptions;
+import io.ibid.transfer.message.CommandFailure;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStreamWriter;
+import java.io.Writer;
+import java.nio.charset.Charset;
+import java.nio.file.Path;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Files as people save them. In the tables, ~ is a line break, → a tab, and ' a double quote. */
+class ImportTest {
+    private static final String TEA_AND_MILK =
+            "{'_id':'a','name':'Café','price':1200.75} {'_id':'b','name':'Milk','price':2.5}";
+
+    private static TestDatabase db;
+    private static int collections;
+
+    private final String collection = "c" + collections++;
+
+    @BeforeAll
+    static void open(@TempDir Path folder) {
+        db = new TestDatabase(folder);
+    }
+
+    @AfterAll
+    static void close() {
+        db.close();
+    }
+
+    private static String decode(String text) {
+        return text.replace('~', '\n')
+                .replace('→', '\t')
+                .replace('\'', '"')
+                .replace('␣', ' ')
+                .replace('␍', '\r');
+    }
+
+    private ImportOptions options(String name) {
+        return name.contains("sv") ? TestDatabase.typed(collection) : ImportOptions.into(collection);
+    }
+
+    /** The stored documents in sorted order, without generated ids. */
+    private String stored() {
+        return db.run("SELECT * FROM " + collection).stream()
+                .map(document -> document.get("_id") instanceof Value.Text(String id) && id.length() > 30
+                        ? TypedDocument.without(document, "_id")
+                        : document)
+                .map(document -> Json.write(document).replace('"', '\''))
+                .sorted()
+                .collect(Collectors.joining(" "));
+    }
+
+    private void assertWarning(@Nullable String warning) {
+        if (warning == null) {
+            assertThat(db.warnings()).isEmpty();
+        } else {
+            assertThat(db.warnings()).startsWith("warning: ").contains(decode(warning));
+        }
+    }
+
+    private void assertRefused(Path file, ImportOptions options, String message) {
+        assertThatThrownBy(() -> db.importFile(file, options))
+                .isInstanceOf(CommandFailure.class)
+                .hasMessageContaining(message);
+        assertThat(stored()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '§', textBlock = """
+            _id,name,price~a,Café,1200.75~b,Milk,2.5~                          ¦
+            \uFEFF'_id','name','price'␍~'a','Café','1200.75'␍~'b','Milk','2.5'  ¦
+            _id;name;price␍a;Café;1200.75␍b;Milk;2.5␍                          ¦
+            _id→name→price~a→Café→1200.75~b→Milk→2.5                           ¦
+            _id|name|price~a|Café|1200.75~b|Milk|2.5                           ¦
+            _id;name;price~a;Café;1.200,75~b;Milk;2,5                          ¦
+            _id;name;price~a;Café;1 200,75~b;Milk;2,50                         ¦
+            _id,name,price~a,Café,'1,200.75'~b,Milk,2.5                        ¦
+            _id , name, price~a, 'Café', 1200.75~b, Milk , 2.5                 ¦
+            _id\u00A0,name,price~a,Café,1200.75\u00A0~\u00A0~b,Milk,2.5        ¦
+            _id,name,price,~a,Café,1200.75,~b,Milk,2.5                         ¦
+            _id,name,price~a,Café,1200.75,~b,Milk,2.5,,                        ¦
+            ~_id,name,price~,,~a,Café,1200.75~␣␣~~b,Milk,2.5~,,~               ¦
+            _id→x→name→price~a→→'Café'→1200.75~b→→Milk→2.5                     ¦
+            sep=;~_id;name;price~a;Café;1200,75~b;Milk;2,5                     ¦
+            _id,name,price~a,Café,'1200,75'~b,Milk,'2,5'                       ¦ decimal comma
+            Prices~_id,name,price~a,Café,1200.75~b,Milk,2.5                    ¦ line 2: this line is taken as the header
+            Prices, 2024~_id;name;price~a;Café;1200,75~b;Milk;2,5              ¦ line 2: this line is taken as the header
+            Prices;;~;;~_id;name;price~a;Café;1200,75~b;Milk;2,5               ¦ line 3: this line is taken as the header
+            Shop,Berlin~Day,Monday~~_id,name,price~a,Café,1200.75~b,Milk,2.5   ¦ line 4: this line is taken as the header
+            ␣# from a, b~_id,name,price~a,Café,1200.75~b,Milk,2.5              ¦ line 2: this line is taken as the header
+            """)
+    void each_spelling_of_a_table_gives_the_same_documents(String content, @Nullable String warning)
+            throws IOException {
+        db.importFile(db.write("f.csv", decode(content)), TestDatabase.typed(collection));
+        assertThat(stored()).isEqualTo(TEA_AND_MILK);
+        assertWarning(warning);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-16LE,true", "UTF-16BE,true", "UTF-16LE,false", "UTF-32LE,true", "UTF-8,true", "windows-1252,false"
+    })
+    void the_encoding_is_detected_also_under_gzip(Charset encoding, boolean hasMark) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        try (Writer out = new OutputStreamWriter(new GZIPOutputStream(bytes), encoding)) {
+            out.write((hasMark ? "\uFEFF" : "") + decode(TEA_AND_MILK));
+        }
+        db.importFile(db.write("no extension", bytes.toByteArray()), ImportOptions.into(collection));
+        assertThat(stored()).isEqualTo(TEA_AND_MILK);
+        assertWarning(encoding.name().startsWith("UTF") ? null : "windows-1252, which gives 'Café'");
+    }
+
+    @Test
+    void an_encoding_that_cannot_be_told_is_asked_for() throws IOException {
+        Charset cyrillic = Charset.forName("windows-1251");
+        Path file = db.write("f.csv", "_id\nчай\n".getBytes(cyrillic));
+        assertRefused(file, ImportOptions.into(collection), "f.csv, line 2: the text is not valid UTF-8");
+        db.importFile(
+                file,
+                new ImportOptions(
+                        collection, ImportOptions.Conflict.FAIL, cyrillic, CsvOptions.DETECT, JsonOptions.DETECT));
+        assertThat(stored()).isEqualTo("{'_id':'чай'}");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '§', textBlock = """
+            f.csv   ¦ 'a,b',c~'x''y','1~2'                      ¦ {'a,b':'x\\'y','c':'1\\n2'} ¦
+            f.csv   ¦ a,b,c~,'',' z '                           ¦ {'b':'','c':' z '} ¦
+            f.csv   ¦ ,name~0,Tea                               ¦ {'column_1':0,'name':'Tea'} ¦ column 1 has no name
+            f.csv   ¦ a,b,c,d,e~TRUE,False,-7,1e3,2022-09-17    ¦ {'a':true,'b':false,'c':-7,'d':1000.0,'e':'2022-09-17'} ¦
+            f.csv   ¦ a,b,c,d~+7,null,NaN,1e999                 ¦ {'a':'+7','b':'null','c':'NaN','d':'1e999'} ¦
+            f.csv   ¦ zip~01067~10115                           ¦ {'zip':'01067'} {'zip':'10115'} ¦ column zip
+            f.csv   ¦ sim~89000000000000000123~7                ¦ {'sim':'7'} {'sim':'89000000000000000123'} ¦ column sim
+            f.csv   ¦ _id~1~1.10                                ¦ {'_id':'1'} {'_id':'1.10'} ¦ column _id
+            f.csv   ¦ _id~12e4~ab3f                             ¦ {'_id':'12e4'} {'_id':'ab3f'} ¦
+            f.csv   ¦ n~1234567890123456.78                     ¦ {'n':1234567890123456.8} ¦ is rounded
+            f.csv   ¦ a,b~1.000000000000000056e-01,0.30000000000000004 ¦ {'a':0.1,'b':0.30000000000000004} ¦
+            f.csv   ¦ kg,tags~1.250,'1,2'                       ¦ {'kg':1250,'tags':1.2} ¦ column kg is read as thousands
+            f.csv   ¦ p;v~2,500;1.5                             ¦ {'p':2500,'v':1.5} ¦ column p is read as thousands
+            f.csv   ¦ ip;p~192.168.100.200;2,5                  ¦ {'ip':'192.168.100.200','p':2.5} ¦
+            f.csv   ¦ n~7~n/a                                   ¦ {'n':'n/a'} {'n':7} ¦ line 3: 'n/a' in the column n
+            f.csv   ¦ a,b~'7',7                                 ¦ {'a':'7','b':7} ¦ column a is quoted
+            f.csv   ¦ n;p~1.700;2,5                             ¦ {'n':1700,'p':2.5} ¦
+            f.csv   ¦ ip;n~192.168.100.200;1                    ¦ {'ip':'192.168.100.200','n':1} ¦
+            f.csv   ¦ note~one; two~three~four                  ¦ {'note':'four'} {'note':'one; two'} {'note':'three'} ¦
+                        f.csv   ¦ Our teas~~name~Assam                      ¦ {'name':'Assam'} ¦ what stands above it is left out
+            f.csv   ¦ # exported today~name~Assam               ¦ {'name':'Assam'} ¦ what stands above it is left out
+            f.csv   ¦ First name~Ann~Bob                        ¦ {'First name':'Ann'} {'First name':'Bob'} ¦ may be a title
+            f.csv   ¦ Unit price~~1~2                           ¦ {'Unit price':1} {'Unit price':2} ¦
+            f.csv   ¦ a,b~1,[89000000000000000123]              ¦ {'a':1,'b':['89000000000000000123']} ¦ beyond 64 bits
+            f.csv   ¦ a,b~1,[9000000000000000123]               ¦ {'a':1,'b':[9000000000000000123]} ¦
+            f.json  ¦ {'data':[[1,'x']],'columns':['n','s'],'index':[0]} ¦ {'n':1,'s':'x'} ¦ its table under data
+            f.json  ¦ {'values':[[1]]}                          ¦ {'values':[[1]]} ¦ the rows under values
+            f.csv   ¦ a,b~                                      ¦ §§ ¦ holds no documents
+            f.json  ¦ [{'a':']}'},~{'b':[{}]},] // done         ¦ {'a':']}'} {'b':[{}]} ¦
+            f.jsonl ¦ [{'a':1},~{'a':2}]                        ¦ {'a':1} {'a':2} ¦
+            f.json  ¦ {'n':89000000000000000123}                ¦ {'n':'89000000000000000123'} ¦ 64 bits
+            f.json  ¦ {'n':NaN}                                 ¦ {'n':null} ¦ NaN
+            f.json  ¦ {'cars':[{'a':1},{'a':2}]}                ¦ {'a':1} {'a':2} ¦
+            f.json  ¦ {'queryType':'select','items':[{'a':1}],'warnings':[{'b':1}]} ¦ {'a':1} ¦ without queryType, warnings
+            f.json  ¦ {'queryType':'select','items':[]}         ¦ §§ ¦ holds no documents
+            f.json  ¦ {'took':1,'hits':{'total':1,'hits':[{'_id':'a'}]}} ¦ {'_id':'a'} ¦ hits.hits
+            f.json  ¦ {'rows':[{'id':'a','key':'a','doc':{'_id':'a'}},{'id':'b','doc':null}]} ¦ {'_id':'a'} ¦ nothing at rows.doc
+            f.json  ¦ {'type':'FeatureCollection','features':[{'id':1}]} ¦ {'id':1} ¦ features
+            f.json  ¦ {'k1':{'n':1},'k2':{'n':2}}               ¦ {'_id':'k1','n':1} {'_id':'k2','n':2} ¦ names as ids
+            f.json  ¦ {'k1':{'a':1},'k2':{'b':2}}               ¦ {'k1':{'a':1},'k2':{'b':2}} ¦ imported as one document
+            f.json  ¦ {'order':{'by':'x','lines':[{'n':1}]}}    ¦ {'order':{'by':'x','lines':[{'n':1}]}} ¦ --records order.lines
+            f.json  ¦ {'page':{'by':'x','rows':[{'n':1}]}}      ¦ {'n':1} ¦ without by
+            f.json  ¦ {'customer':'x','items':[{'n':1}]}        ¦ {'customer':'x','items':[{'n':1}]} ¦ --records items
+            f.json  ¦ {'items':[{'n':1}],'_id':'o'}             ¦ {'_id':'o','items':[{'n':1}]} ¦
+            f.json  ¦ {'items':[{'n':1}]}~{'items':[]}          ¦ {'items':[]} {'items':[{'n':1}]} ¦
+            f.json  ¦ {'_id':{'$oid':'65f2'},'at':{'$date':{'$numberLong':'0'}},'p':{'$numberDecimal':'4.25'}} ¦ {'_id':'65f2','at':'1970-01-01T00:00:00Z','p':4.25} ¦ Extended JSON
+            """)
+    void a_file_is_read_as_it_was_meant(String name, String content, String documents, @Nullable String warning)
+            throws IOException {
+        db.importFile(db.write(name, decode(content)), options(name));
+        assertThat(stored()).isEqualTo(documents);
+        assertWarning(warning);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '§', textBlock = """
+            f.csv   ¦ a,b~1,2~3~4,5                    ¦ f.csv, line 3: here is 1 cell, but the header names 2
+            f.csv   ¦ a,b~1,2,3                        ¦ f.csv, line 2: here are 3 cells, but the header names 2
+            f.csv   ¦ a;b~x;y;z~u;v;w                  ¦ f.csv, line 2: here are 3 cells
+            f.csv   ¦ price~1,5~2,5                    ¦ f.csv, line 2: here are 2 cells
+            f.csv   ¦ a~'1~2~3'~'4                     ¦ f.csv, line 5: Unclosed quoted field
+            f.csv   ¦ a,b~1,2~'x'y,3                   ¦ f.csv, line 3:
+            f.csv   ¦ a,b,a~1,2,3                      ¦ f.csv, line 1: the header names a twice
+            f.csv   ¦ a;b~x;1.200                      ¦ --decimal point or --decimal comma
+            f.csv   ¦ §§                               ¦ f.csv is empty
+            f.xlsx  ¦ x                                ¦ save the sheet as CSV
+            f.jsonl ¦ {'a':1}~{'b':2~{'c':3}           ¦ f.jsonl, line 2: Not JSON
+            f.json  ¦ {'a':1}~{~'a':~!}                ¦ f.json, line 4: Not JSON
+            f.json  ¦ [{'a':1}~{'a':1}]                ¦ f.json, line 2: Not JSON
+            f.json  ¦ [{'a':1},~                       ¦ the file ends in the middle of a value
+            f.json  ¦ ~{'a':'                          ¦ f.json, line 2: Not JSON
+            f.json  ¦ [{},~true]                       ¦ f.json, line 2: a document must be a JSON object, but here is true
+            f.json  ¦ {'a':'\\ud800'}                  ¦ surrogate
+                        f.json  ¦ {'columns':['a'],~'data':[[1,2]]} ¦ f.json, line 2: a row must be an array with one value for each
+            f.json  ¦ {'a':1e999}                      ¦ too large for a float
+            f.jsonl ¦ {'_id':'a'}~{'_id':1.5}          ¦ f.jsonl, line 2: the _id 1.5 is invalid
+            f.jsonl ¦ {'_id':'a'}~{'_id':'b'}~{'_id':'a'} ¦ f.jsonl, line 3: the id 'a' is in line 1 already
+            """)
+    void a_broken_file_is_refused_by_its_line(String name, String content, String message) throws IOException {
+        assertRefused(db.write(name, decode(content)), options(name), decode(message));
+    }
+
+    @Test
+    void a_fault_behind_the_first_batch_leaves_nothing_behind() throws IOException {
+        String good = "{}\n".repeat(510);
+        assertRefused(
+                db.write("f.csv", "n\n" + "1\n".repeat(510) + "1,5\n"), ImportOptions.into(collection), "line 512");
+        assertRefused(
+                db.write("f.jsonl", good + "{\"a\":".repeat(65) + "1" + "}".repeat(65)),
+                ImportOptions.into(collection),
+                "line 511: the document has objects nested");
+        assertRefused(
+                db.write("f.jsonl", good + "{\"a\":\"" + "x".repeat(5 << 20) + "\"}"),
+                ImportOptions.into(collection),
+                "line 511: the document that begins here takes");
+    }
+
+    @Test
+    void a_later_failure_says_what_stays() throws IOException {
+        db.run("INSERT INTO " + collection + " DOCUMENTS ({'_id': 505})");
+        Path file = db.write(
+                "f.jsonl",
+                IntStream.range(0, 510).mapToObj(id -> "{\"_id\":" + id + "}\n").collect(Collectors.joining()));
+        assertThatThrownBy(() -> db.importFile(file, ImportOptions.into(collection)))
+                .hasMessageStartingWith("f.jsonl, line 506: the id 505 exists already")
+                .hasMessageEndingWith(
+                        "keeps the 500 documents of the earlier batches. Everything before line 501 is imported.");
+        assertThat(db.run("SELECT * FROM " + collection)).hasSize(501);
+    }
+
+    @Test
+    void what_the_user_says_overrides_the_detection() throws IOException {
+        CsvOptions csv = new CsvOptions(true, ':', 2, DecimalMark.COMMA);
+        db.importFile(
+                db.write("f.txt", "\"odd\" title\n_id:n\na:1.200\n"),
+                new ImportOptions(collection, ImportOptions.Conflict.FAIL, null, csv, JsonOptions.DETECT));
+        Path wrapped = db.write("f.json", decode("{'users':{'b':{'n':{'$oid':'1'}}},'data':[{}]}"));
+        assertThatThrownBy(() -> db.importFile(wrapped, records("user"))).hasMessageContaining("no records at user");
+        db.importFile(wrapped, records("users.*"));
+        assertThat(stored()).isEqualTo("{'_id':'a','n':1200} {'_id':'b','n':{'$oid':'1'}}");
+    }
+
+    private ImportOptions records(String path) {
+        return new ImportOptions(
+                collection, ImportOptions.Conflict.FAIL, null, CsvOptions.DETECT, new JsonOptions(path, true));
+    }
+
+    @Test
+    void a_dry_run_shows_what_was_detected() throws IOException {
+        assertThat(db.importer(db.write("f.csv", "_id;n\na;2,5\n"), TestDatabase.typed(collection))
+                        .dryRun())
+                .containsExactly(
+                        "format: CSV separated by \";\", header in line 1, columns _id, n (numbers with a decimal comma)",
+                        "encoding: UTF-8",
+                        "{\"_id\":\"a\",\"n\":2.5}",
+                        "would import 1 document; nothing was written");
+    }
+}

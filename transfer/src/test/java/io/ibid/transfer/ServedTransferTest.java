@@ -1,0 +1,133 @@
+package io.ibid.transfer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.server.Server;
+import io.ibid.server.ServerOptions;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code /api/v5/import} and {@code /api/v5/export} with the formats of the command line. */
+@Timeout(120)
+class ServedTransferTest {
+    private static final String KEY = "0123456789abcdef";
+    private static OpenDatabase database;
+    private static Server server;
+    private static HttpClient client;
+
+    @BeforeAll
+    static void start(@TempDir Path folder) {
+        database = OpenDatabase.open(DatabaseOptions.server(folder.resolve("demo"), "demo"));
+        server = Server.start(database, new ServerOptions("127.0.0.1", 0).operatorKey(KEY));
+        client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    }
+
+    @AfterAll
+    static void stop() {
+        client.shutdownNow();
+        server.close();
+        database.close();
+    }
+
+    /** The status and the body. A request without a body is a GET. */
+    private static String send(String key, String path, String body, String accept) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + server.port() + "/api/v5/" + path)
+                                .normalize())
+                .header("Authorization", key)
+                .header("Accept", accept);
+        if (!body.isEmpty()) {
+            request.POST(BodyPublishers.ofString(body));
+        }
+        HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+        return response.statusCode() + " " + response.body();
+    }
+
+    private static String send(String path, String body) throws Exception {
+        return send(KEY, path, body, "*/*");
+    }
+
+    @Test
+    void a_table_is_imported_and_exported_with_the_options_of_the_commands() throws Exception {
+        String table = "_id;price;note\n1;2,5;=1+1\n9007199254740993;3,5;x\n";
+        assertThat(send("import?collection=a%2Bb&types&dry-run", table)).contains("would import 2 documents");
+        assertThat(send("export?collection=a%2Bb", "")).startsWith("400").contains("there is no collection a+b");
+        assertThat(send("import?collection=a%2Bb&types=true", table))
+                .startsWith("200 {\"report\":[\"imported 2 documents");
+        assertThat(send("export?collection=a%2Bb&format=csv", ""))
+                .isEqualTo("200 _id,note,price\r\n1,'=1+1,2.5\r\n9007199254740993,x,3.5\r\n");
+        assertThat(send("export?collection=a%2Bb&where=price+%3C+3", ""))
+                .isEqualTo("200 {\"_id\":1,\"note\":\"=1+1\",\"price\":2.5}\n");
+        assertThat(send("import?collection=a%2Bb&types&name=t.csv", table))
+                .startsWith("400")
+                .contains("t.csv", "line 2", "exists already");
+    }
+
+    @Test
+    void an_archive_carries_types_and_attachments_to_another_database() throws Exception {
+        String token = send("attachments/upload", "hello").substring(4).replace("}", ",\"metadata\":{}}");
+        send("import?collection=kept", "{\"_id\":1,\"file\":" + token + "}");
+        send("store/execute", "{\"statement\": \"UPDATE kept APPLY n INCREMENT BY 2\"}");
+        String archive = send("export?collection=kept&format=ibid", "");
+        assertThat(archive).contains("COUNTER", "ATTACHMENT", "aGVsbG8=");
+
+        send("databases", "{\"id\": \"copy\"}");
+        assertThat(send("../../copy/api/v5/import", archive.substring(4))).contains("1 document and 1 attachment");
+        assertThat(send("../../copy/api/v5/export?collection=kept&format=ibid", ""))
+                .isEqualTo(archive);
+    }
+
+    @Test
+    void a_broken_file_or_option_is_refused_and_nothing_is_written() throws Exception {
+        assertThat(send("import?collection=broken&name=b.jsonl", "{\"_id\":1}\n{\"_id\":"))
+                .startsWith("400")
+                .contains("b.jsonl", "line 2", "Nothing was imported");
+        assertThat(send("import?collection=broken&data=/tmp", "{}"))
+                .startsWith("400")
+                .contains("Unknown option");
+        assertThat(send("import?collection=a&collection=b", "{}"))
+                .startsWith("400")
+                .contains("more than once");
+        assertThat(send("import", "{}")).startsWith("400").contains("missing --collection");
+        assertThat(send("export?collection=broken", "")).contains("there is no collection broken");
+    }
+
+    @Test
+    void events_carry_the_file_its_warnings_and_errors() throws Exception {
+        send("import?collection=events", "{\"_id\":1,\"n\":null}");
+        assertThat(send(KEY, "export?collection=events&format=csv", "", "text/event-stream"))
+                .contains("data: {\"size\":11}", "data: {\"chunk\":\"X2lkLG4NCjEsDQo=\"}", "null in the field n");
+        assertThat(send(KEY, "import?collection=events", "{\"_id\":1}", "text/event-stream"))
+                .contains("data: {\"error\":{\"code\":", "exists already");
+    }
+
+    @Test
+    void the_permissions_of_the_key_apply() throws Exception {
+        send("import?collection=shops", "{\"_id\":\"north\"}{\"_id\":\"south\"}");
+        String rules = "{\"queriesByCollection\": {\"shops\": [\"_id == 'north'\"]}}";
+        String created = send(
+                "keys",
+                "{\"name\": \"north\", \"role\": \"write\", \"permissions\": {\"read\": %s, \"write\": %s}}"
+                        .formatted(rules, rules));
+        String key = ((Value.Text) ((Value.Struct) Json.parse(created.substring(4))).get("key")).value();
+        assertThat(send(key, "export?collection=shops", "", "*/*")).isEqualTo("200 {\"_id\":\"north\"}\n");
+        assertThat(send(key, "export", "", "*/*")).contains("north").doesNotContain("south");
+        assertThat(send(key, "import?collection=shops", "{\"_id\":\"east\"}", "*/*"))
+                .startsWith("401")
+                .contains("query/permission-denied", "Nothing was imported");
+    }
+}
