@@ -4,6 +4,7 @@ import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_LISTED_ROWS;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_OFFERS_IN_FLIGHT;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_PEER_WANTS;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_SCAN_ROWS;
+import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_STALL_MS;
 
 import io.ibid.core.attachment.BlobMessage.Receipt;
 import io.ibid.core.attachment.BlobMessage.Receipt.Outcome;
@@ -302,7 +303,8 @@ final class OutgoingOffers {
             release(entry); // a salvage has dropped the damaged content
             return;
         }
-        pending.put(entry.reference(), new Offered(entry, peer));
+        Offered offered = new Offered(entry, peer);
+        pending.put(entry.reference(), offered);
         if (peer.link().sendsReceipts()) {
             peer.send(new BlobMessage.Offer(
                     entry.id(),
@@ -318,6 +320,15 @@ final class OutgoingOffers {
             // With a hop to go, the WANT makes an idle peer fetch the content from here.
             peer.send(
                     new BlobMessage.Want(entry.id(), isDue && !peer.wantsOther(entry.id()) ? 1 : 0, entry.document()));
+            fetches.inventory.env.timers().after(ATTACHMENT_STALL_MS.value(), () -> expire(offered));
+        }
+    }
+
+    /** An earlier release does not respond to the WANT of a restricted login while it lacks the content, so silence declines the offer. */
+    @SuppressWarnings("ReferenceEquality") // a later offer of the entry is equal, and has its own timer
+    private void expire(Offered offered) {
+        if (pending.get(offered.entry.reference()) == offered) {
+            answered(offered, Outcome.DECLINED);
         }
     }
 
