@@ -411,6 +411,43 @@ class ContentDeliveryTest {
         fixture.awaitDelivery(till, photo);
     }
 
+    @Test
+    void giving_up_another_users_change_keeps_a_photo_whose_token_the_server_took_after_a_refusal() {
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.CURRENT);
+        SimulatedPeer till = fixture.device(SimulatedAuthority.permit(PHOTOS, "true", "_id = 'p'"));
+        fixture.lab.write(till, t -> Lab.insert(t, PHOTOS, "refused", "note", 1));
+        Content photo = startUpload(fixture, till, "p");
+        assertThat(Shops.notSynced(till)).containsExactly("refused permissionDenied");
+        fixture.lab.write(till, t -> Lab.set(t, PHOTOS, "p", "note", "later"));
+        fixture.logIn(till, "b", Permissions.ALL);
+        fixture.lab.run(100);
+
+        fixture.lab.write(till, t -> t.giveUp(PHOTOS, DocumentId.of(Value.of("p")), "a"));
+
+        assertThat(undelivered(till)).hasSize(1);
+        fixture.connect(till, fixture.server);
+        fixture.awaitDelivery(till, photo);
+    }
+
+    @Test
+    void a_released_server_that_leaves_a_want_unanswered_is_asked_again() {
+        Fixture fixture = new Fixture(Lab.slow(100_000), Release.V0_2_0);
+        SimulatedPeer server = fixture.lab.peer(true);
+        server.release = Release.V0_2_0;
+        server.logIn(Grant.SERVER);
+        fixture.startServer(server, false);
+        SimulatedPeer till = fixture.device(Shops.of("a"));
+        fixture.photos.share(till, "a/1", bytes(1_500_000));
+        fixture.connect(till, server);
+        fixture.lab.run(2_000);
+
+        // The server is busy with the first photo, so the till only asks whether it has the second one.
+        Content second = fixture.photos.share(till, "a/2", bytes(1_000));
+
+        fixture.runUntil(() -> undelivered(till).isEmpty(), 60_000);
+        assertThat(stores(server, second)).isTrue();
+    }
+
     private static void dropToken(Fixture fixture, SimulatedPeer till, String how) {
         switch (how) {
             case "delete" -> fixture.lab.write(till, t -> Lab.delete(t, PHOTOS, "p"));

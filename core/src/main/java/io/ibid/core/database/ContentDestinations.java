@@ -71,9 +71,7 @@ final class ContentDestinations implements Destinations {
             return true;
         }
         Suspension suspension = now.retained().suspension(copy.user(), entry.document());
-        long deliveredUpTo = suspension == null
-                ? sync.deliveries().settledUpTo(entry.document().collection())
-                : suspension.after();
+        long deliveredUpTo = suspension == null ? sync.deliveries().settledUpTo(entry.document()) : suspension.after();
         return entry.commit() > deliveredUpTo
                 && !Absences.of(now.image(), copy.user()).contains(entry.commit());
     }

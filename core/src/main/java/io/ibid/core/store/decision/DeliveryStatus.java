@@ -1,6 +1,7 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.store.image.UndeliveredContents;
+import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,11 @@ public interface DeliveryStatus {
 
     /** A commit up to which all changes of the collection are delivered. */
     default long settledUpTo(String collection) {
+        return 0;
+    }
+
+    /** A commit up to which all changes of the document are delivered, whatever other documents are refused. */
+    default long settledUpTo(DocumentKey key) {
         return 0;
     }
 

@@ -141,7 +141,7 @@ final class Retainer {
     /** Suspends the present user's copy, whose changes end at this commit. */
     SidePut suspension(DocumentKey key, long upTo, boolean wasVisible) {
         Suspension earlier = stored.suspension(stored.presentUser(), key);
-        long after = Math.min(retention.delivery().settledUpTo(key.collection()), Math.max(0, upTo - 1));
+        long after = Math.min(retention.delivery().settledUpTo(key), Math.max(0, upTo - 1));
         return new Suspension(earlier == null ? after : Math.min(after, earlier.after()), upTo, wasVisible)
                 .put(image, stored.presentUser(), key);
     }

@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -278,16 +279,23 @@ public final class Deliveries implements DeliveryStatus {
 
     @Override
     public long settledUpTo(String collection) {
+        return settledUpTo(collection, SetAsideList::leastMark);
+    }
+
+    @Override
+    public long settledUpTo(DocumentKey key) {
+        return settledUpTo(key.collection(), list -> list.mark(key));
+    }
+
+    private long settledUpTo(String collection, ToLongFunction<SetAsideList> mark) {
         long settled = 0;
         for (Map.Entry<PeerKey, Receipt> each : receipts.entrySet()) {
             Receipt receipt = each.getValue();
             if (receipt.isServer
                     && endsAt(true, collection)
                     && receipt.scopes.of(collection).admits(true)) {
-                settled = Math.max(
-                        settled,
-                        Math.min(
-                                receipt.commit, setAside.outgoing(each.getKey()).leastMark()));
+                settled =
+                        Math.max(settled, Math.min(receipt.commit, mark.applyAsLong(setAside.outgoing(each.getKey()))));
             }
         }
         return settled;
