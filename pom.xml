@@ -251,6 +251,7 @@
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
           <archive><manifest><addDefaultImplementationEntries>true</addDefaultImplementationEntries></manifest></archive>
+          <skipIfEmpty>true</skipIfEmpty>
         </configuration>
       </plugin>
       <plugin>

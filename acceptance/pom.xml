@@ -13,6 +13,8 @@
   <properties>
     <!-- Much of the time of processes is waiting. -->
     <ibid.test.jvms>3</ibid.test.jvms>
+    <maven.install.skip>true</maven.install.skip>
+    <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
   <dependencies>
@@ -27,7 +29,6 @@
 
   <build>
     <plugins>
-      <plugin><artifactId>maven-jar-plugin</artifactId><configuration><skipIfEmpty>true</skipIfEmpty></configuration></plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <executions>
@@ -38,6 +39,8 @@
               <forkCount>1</forkCount>
               <groups>alone</groups>
               <excludedGroups>${ibid.tags.excluded}</excludedGroups>
+              <!-- A class may have tests in both executions, and one report would replace the other. -->
+              <reportNameSuffix>alone</reportNameSuffix>
               <failIfNoSpecifiedTests>false</failIfNoSpecifiedTests>
             </configuration>
           </execution>

@@ -20,6 +20,7 @@ public final class Launched {
     private static final List<File> ENTRIES = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !entry.endsWith("test-classes"))
+            .filter(entry -> !Path.of(entry).endsWith("acceptance/target/classes")) // empty, and no jar
             .map(File::new)
             .toList();
 
@@ -64,15 +65,13 @@ public final class Launched {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            // What newer JDKs want to hear before they load native code, and large pages where there are any.
-            if (flag.startsWith("--") || flag.matches(".*(IgnoreUnrecognizedVMOptions|HugePages)")) {
+            // What newer JDKs want to hear before they load native code, large pages, and the choice of compilers.
+            if (flag.startsWith("--")
+                    || flag.matches(".*(IgnoreUnrecognizedVMOptions|HugePages|TieredStopAtLevel=1)")) {
                 command.add(flag);
             }
         }
         command.addAll(List.of("-Xlog:disable", "-Xlog:all=error:stderr", "-Xlog:cds=off:stderr", archive));
-        if (!Boolean.getBoolean("ibid.long")) {
-            command.add("-XX:TieredStopAtLevel=1"); // most live for seconds: a second compiler never pays
-        }
         return command;
     }
 

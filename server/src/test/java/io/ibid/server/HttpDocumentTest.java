@@ -2,6 +2,7 @@ package io.ibid.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,7 +27,7 @@ final class HttpDocumentTest {
 
     @Test
     void every_example_gives_what_the_document_says() throws Exception {
-        Assumptions.assumeTrue(isThere("curl"), "the examples need curl");
+        Programs.require("curl");
         List<Example> examples = examples();
         assertThat(examples).hasSizeGreaterThanOrEqualTo(7);
         try (RealServer server = new RealServer(directory.resolve("demo"))) {
@@ -55,9 +55,5 @@ final class HttpDocumentTest {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
         return output;
-    }
-
-    private static boolean isThere(String program) throws IOException, InterruptedException {
-        return new ProcessBuilder("sh", "-c", "command -v " + program).start().waitFor() == 0;
     }
 }

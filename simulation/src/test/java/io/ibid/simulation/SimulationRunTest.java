@@ -8,7 +8,6 @@ import ch.qos.logback.classic.Logger;
 import io.ibid.core.error.Ablation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -27,7 +26,7 @@ class SimulationRunTest {
         return run(first, last, RunOptions.USUAL);
     }
 
-    private static List<SimulationRun.Report> run(long first, long last, RunOptions options) {
+    static List<SimulationRun.Report> run(long first, long last, RunOptions options) {
         List<SimulationRun.Report> reports = new ArrayList<>();
         SimulationRuns.run(first, last, options, 0, report -> {
             if (report.violation() != null) {
@@ -57,16 +56,6 @@ class SimulationRunTest {
     @Tag("slow")
     void a_hundred_storms_break_no_promise() {
         run(0, 99, RunOptions.STORMY);
-    }
-
-    /** A seed changes its meaning with the code, so whatever this finds becomes a directed test. */
-    @Test
-    @Tag("long")
-    void fresh_storms_with_tiny_thresholds_keep_every_promise() {
-        long first = Long.getLong("ibid.firstStorm", new SplittableRandom().nextLong(1_000_000_000));
-        long last = first + Long.getLong("ibid.storms", 5_000) - 1;
-        System.out.println("fresh storms: ./ibid simulate --storm --thresholds tiny --seeds " + first + ".." + last);
-        run(first, last, RunOptions.STORMY.tiny());
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.ibid.acceptance.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.acceptance.Programs;
 import io.ibid.cli.Main;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -11,6 +10,7 @@ import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.tls.CertificateFiles;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,7 +2,7 @@ package io.ibid.acceptance.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.Programs;
+import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;

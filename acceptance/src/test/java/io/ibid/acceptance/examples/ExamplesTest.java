@@ -2,8 +2,8 @@ package io.ibid.acceptance.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.Programs;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;

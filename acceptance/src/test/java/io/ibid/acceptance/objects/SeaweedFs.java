@@ -2,9 +2,9 @@ package io.ibid.acceptance.objects;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
-import io.ibid.acceptance.Programs;
 import io.ibid.cluster.objects.store.S3Bucket;
 import io.ibid.cluster.objects.store.S3Store;
+import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

@@ -3,11 +3,11 @@ package io.ibid.acceptance.operations;
 import static io.ibid.acceptance.operations.RunningServer.KEY;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.Programs;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Programs;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.ibid.acceptance.processes;
 
-import io.ibid.acceptance.Programs;
+import io.ibid.testkit.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;

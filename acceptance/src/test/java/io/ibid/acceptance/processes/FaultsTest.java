@@ -2,9 +2,9 @@ package io.ibid.acceptance.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.Programs;
 import io.ibid.acceptance.processes.Chain.Role;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

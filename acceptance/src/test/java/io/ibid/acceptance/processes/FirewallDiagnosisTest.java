@@ -2,11 +2,11 @@ package io.ibid.acceptance.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.Programs;
 import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.processes.VirtualNetwork.Host;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Programs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

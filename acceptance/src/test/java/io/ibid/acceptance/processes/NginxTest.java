@@ -2,9 +2,9 @@ package io.ibid.acceptance.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.Programs;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Programs;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,8 +1,8 @@
 package io.ibid.acceptance.processes;
 
-import io.ibid.acceptance.Programs;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.ibid.acceptance.processes;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.ibid.acceptance.Programs;
+import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

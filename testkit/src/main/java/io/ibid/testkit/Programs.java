@@ -1,11 +1,11 @@
-package io.ibid.acceptance;
+package io.ibid.testkit;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -14,8 +14,9 @@ public final class Programs {
     /** Set by {@code .ci/run}, which installs every program. */
     private static final boolean ARE_REQUIRED = System.getenv("IBID_TEST_REQUIRES_PROGRAMS") != null;
 
-    /** One that {@code .ci/run} has no means to install on this machine. */
-    private static final String OPTIONAL = System.getenv("IBID_TEST_OPTIONAL_PROGRAM");
+    /** Those that {@code .ci/run} has no means to install on this machine. */
+    private static final List<String> OPTIONAL = List.of(
+            System.getenv().getOrDefault("IBID_TEST_OPTIONAL_PROGRAMS", "").split(" "));
 
     private Programs() {}
 
@@ -27,10 +28,12 @@ public final class Programs {
                 .map(folder -> Path.of(folder, name))
                 .filter(Files::isExecutable)
                 .findFirst();
-        if (ARE_REQUIRED && !name.equals(OPTIONAL)) {
-            assertThat(found).as("the program " + name).isPresent();
+        if (found.isEmpty() && ARE_REQUIRED && !OPTIONAL.contains(name)) {
+            throw new AssertionError("the program " + name + " is not installed");
         }
-        assumeTrue(found.isPresent(), name + " is not installed");
-        return found.orElseThrow();
+        return found.orElseGet(() -> {
+            System.out.println("skipped: " + name + " is not installed"); // ./ibid test collects these lines
+            return abort(name + " is not installed");
+        });
     }
 }

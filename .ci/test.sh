@@ -1,0 +1,248 @@
+# ./ibid test: one Maven checks and compiles everything, then several Mavens run lists of test classes side by side.
+# The launcher reads this file, and provides root, home, maven and the functions for locks, progress and errors.
+
+# --- Which tests run, and beside which ------------------------------------------------------------------------------
+
+# The parts of --long: a name, a pattern for the path of a test's source, and a description. A test belongs to the first part that
+# matches, and the last part matches all.
+long_parts='
+storms      /FreshStormsTest                  5,000 simulated storms from a random seed, which is printed
+seeds       /SimulationRunTest                10,000 simulation runs with fixed seeds
+simulation  ^simulation/                      meshes of 1,000 peers, failovers and scenarios in the simulator
+queries     ^core/.*/(query|live)/            generated statements and observers against their oracles
+core        ^core/                            fuzzing of the formats, and models of the store
+peer        ^peer/                            the SDK with small heaps, kills and meshes of 50
+bench       ^bench/|BenchmarksTest            the benchmarks at small sizes
+cluster     ^cluster/|/failover/|ObjectStore  Kafka, S3 and failovers of real servers
+links       Links?Test|Trickling|/LanTest     slow and breaking links, and meshes in network namespaces
+processes   ^acceptance/.*/processes/         kills, large changes and a day of two shops
+rest        .                                 the console, the server, commands, examples and archives'
+
+# Reads paths, and prints those of the part $1.
+in_part() {
+  PARTS=$long_parts awk -v wanted="$1" '
+    BEGIN { count = split(ENVIRON["PARTS"], parts, "\n") }
+    { for (i = 2; i <= count; i++) { split(parts[i], part, " "); if ($0 ~ part[2]) break } }
+    part[1] == wanted'
+}
+
+test_sources() { (cd "$root" && find ./*/src/test examples/*/src/test \( -name '*.java' -o -name '*.kt' \) 2>/dev/null | sed 's|^\./||' | sort); }
+
+# Reads paths, and prints those of the files that contain the pattern $1.
+containing() { (cd "$root" && xargs grep -l -E "$1" /dev/null); }
+
+# The sources whose counts grow with --long: they read the property, or use a class that does.
+scaled_sources() {
+  local readers
+  readers=$(test_sources | containing '"ibid\.long"' | sed -e 's|.*/||' -e 's|\..*||' | paste -s -d '|' -)
+  test_sources | containing "\"ibid\\.long\"${readers:+|[^A-Za-z]($readers)[.(]}"
+}
+
+# Modules that only compute run at a lower priority. They fill the time in which the others wait, and delay no timer.
+computing='^(core|simulation)/'
+
+run_suite() {
+  start_tests computing default-test 5 < <(test_sources | grep -E "$computing")
+  start_tests acceptance default-test 0 < <(test_sources | grep '^acceptance/')
+  start_tests others default-test 0 < <(test_sources | grep -v -E "$computing|^acceptance/")
+  await_mavens
+  start_tests alone alone 0 < <(test_sources | grep '^acceptance/')
+  await_mavens
+}
+
+# Runs the scaled classes of the part $1 whole, and of its other classes only the tests that are tagged `long`.
+run_part() {
+  local scaled tagged only_long='-Dibid.tags.excluded=!long'
+  scaled=$(scaled_sources | in_part "$1")
+  tagged=$(test_sources | in_part "$1" | grep -v -x -F "${scaled:-none}")
+  start_tests scaled default-test 0 <<<"$scaled"
+  start_tests tagged default-test 0 "$only_long" <<<"$tagged"
+  await_mavens
+  start_tests scaled-alone alone 0 < <(grep '^acceptance/' <<<"$scaled")
+  await_mavens
+  start_tests tagged-alone alone 0 "$only_long" < <(grep '^acceptance/' <<<"$tagged")
+  await_mavens
+}
+
+# --- Running Maven --------------------------------------------------------------------------------------------------
+
+# Starts the step $1 in the background: Maven with the niceness $2 and the further arguments.
+start_maven() {
+  local step=$1 niceness=$2
+  shift 2
+  (cd "$root" && exec nice -n "$niceness" "$maven" -B -Dstyle.color=never ${options[@]+"${options[@]}"} "$@") \
+    >"$work/$step.log" 2>&1 9>&- </dev/null &
+  running="$running $!:$step:$SECONDS"
+}
+
+# Starts the step $1: Surefire's execution $2 with the niceness $3, for the test classes among the paths that it reads.
+# Maven would test a module only after those that it depends on, so each step has a Maven of its own. There jar:jar writes nothing,
+# and only tells Maven where the jars of the other modules are.
+start_tests() {
+  local step=$1 execution=$2 niceness=$3 classes=$work/$1.classes
+  shift 3
+  sed -n -E 's,.*/src/test/(java|kotlin)/(.*Test)\.(java|kt)$,\2.java,p' >"$classes"
+  [ -s "$classes" ] || return 0
+  start_maven "$step" "$niceness" -Dmaven.test.failure.ignore=true -Dsurefire.includesFile="$classes" "$@" jar:jar "surefire:test@$execution"
+}
+
+# Waits for all started steps, and notes their times. Sets broken if a Maven failed.
+await_mavens() {
+  local job pid step since left
+  while [ -n "$running" ]; do
+    left=
+    for job in $running; do
+      IFS=: read -r pid step since <<<"$job"
+      if kill -0 "$pid" 2>/dev/null; then
+        left="$left $job"
+        continue
+      fi
+      wait "$pid" || broken=1
+      cat "$work/$step.log" >>"$log"
+      printf '%7d s  %s\n' $((SECONDS - since)) "$step" >>"$work/steps"
+      [ -t 2 ] || echo "step $step ended at $((SECONDS - started)) s, $(tests_so_far) tests so far" >&2
+    done
+    running=$left
+    [ -t 2 ] && show "testing … $(tests_so_far) tests so far, $((SECONDS - started)) s"
+    [ -z "$running" ] || sleep 0.5
+  done
+  clear_line
+}
+
+stop_mavens() {
+  local job
+  for job in $running; do kill "${job%%:*}" 2>/dev/null; done
+  wait
+}
+
+tests_so_far() {
+  awk '/^\[(INFO|ERROR|WARNING)\] Tests run: .* -- in / { sub(/.*Tests run: /, ""); total += $0 + 0 } END { print total + 0 }' "$work"/*.log
+}
+
+# --- Reporting ------------------------------------------------------------------------------------------------------
+
+# Turns Surefire's reports into lines with tabs:
+#   class SECONDS MODULE NAME TESTS FAILED SKIPPED, method SECONDS MODULE NAME, and failure NAME MESSAGE.
+read_reports() {
+  (cd "$root" && find ./*/"$reports" examples/*/"$reports" -name 'TEST-*.xml' -exec awk -v OFS='\t' '
+    function attribute(name) { return match($0, " " name "=\"[^\"]*") ? substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3) : "" }
+    function seconds(  time) { time = attribute("time"); gsub(/,/, "", time); return time + 0 }
+    FNR == 1 { module = FILENAME; sub(/^\.\//, "", module); sub(/\/target\/.*/, "", module) }
+    /<testsuite / {
+      print "class", seconds(), module, attribute("name"), attribute("tests"), attribute("failures") + attribute("errors"), attribute("skipped")
+    }
+    /<testcase / { test = attribute("classname") "." attribute("name"); print "method", seconds(), module, test }
+    /<(failure|error)[ >]/ { message = attribute("message"); gsub(/(&#10;|\t| )+/, " ", message); sub(/^ /, "", message); print "failure", test, message }
+    ' {} + 2>/dev/null) | sed -e 's/&lt;/</g' -e 's/&gt;/>/g' -e 's/&quot;/"/g' -e "s/&apos;/'/g" -e 's/&amp;/\&/g'
+}
+
+# Prints the $2 slowest results of the kind $1.
+slowest() {
+  awk -F '\t' -v kind="$1" '$1 == kind { printf "%7.1f s  %-12s %s\n", $2, $3, $4 }' "$work/results" | sort -r -n | sed -n "1,$2p"
+}
+
+print_module_times() {
+  echo "Steps, $((SECONDS - started)) s in all:"
+  cat "$work/steps"
+  echo "Modules, as the sum of their classes:"
+  awk -F '\t' '$1 == "class" { time[$3] += $2; tests[$3] += $5 }
+    END { for (module in time) printf "%7.0f s  %-12s %d tests\n", time[module], module, tests[module] }' "$work/results" | sort -r -n
+}
+
+print_times() {
+  { print_module_times; echo "Classes:"; slowest class '$'; echo "Slowest methods:"; slowest method 300; } >"$home/test-times.txt"
+  print_module_times
+  echo "Slowest classes (all classes and the slowest methods are in $home/test-times.txt):"
+  slowest class 20
+}
+
+# A test that is skipped for lack of a program prints "skipped: NAME is not installed".
+print_missing_programs() {
+  local program package
+  for program in $(sed -n 's/.*skipped: \([^ ]*\) is not installed.*/\1/p' "$log" | sort -u); do
+    package=$(awk -v program="$program" '$1 == program { print $2 }' "$root/.ci/programs")
+    case $program in
+      weed) echo "Tests were skipped for lack of weed. Install SeaweedFS: micromamba install --channel conda-forge seaweedfs" ;;
+      gradle) echo "Tests were skipped for lack of gradle. Install it: micromamba install --channel conda-forge gradle" ;;
+      *) echo "Tests were skipped for lack of $program. On Debian: sudo apt-get install ${package:-$program}" ;;
+    esac
+  done
+}
+
+# Prints the times, the failures, the missing programs and the count. Succeeds if tests ran and all is well.
+report() {
+  local passed failed skipped
+  read_reports >"$work/results"
+  read -r passed failed skipped < <(awk -F '\t' '$1 == "class" { tests += $5; failed += $6; skipped += $7 }
+    END { print tests - failed - skipped, failed + 0, skipped + 0 }' "$work/results")
+  [ -s "$work/results" ] && print_times
+  awk -F '\t' '$1 == "failure" { print "FAILED " $2 ($3 == "" ? "" : ": " $3) }' "$work/results" | sort | cut -c 1-400 >&2
+  if [ -n "$broken" ]; then
+    print_errors "$log"
+    echo "error: the build broke, so tests may not have run; its full output is in $log" >&2
+  elif [ "$failed" -gt 0 ]; then
+    echo "error: tests failed; their full output is in $log" >&2
+  elif [ "$passed" -eq 0 ]; then
+    echo "error: no test ran; the full output is in $log" >&2
+  fi
+  print_missing_programs
+  echo "$passed passed, $failed failed, $skipped skipped"
+  [ -z "$broken" ] && [ "$failed" -eq 0 ] && [ "$passed" -gt 0 ]
+}
+
+# --- The command ----------------------------------------------------------------------------------------------------
+
+print_test_help() {
+  cat <<END
+Usage: ./ibid test [--quick] [--long [PART]]
+
+Runs everything that continuous integration runs: the formatter's check, Error Prone, and the tests of all modules.
+  --quick      runs the fast tests, in about 2 minutes on 2 cores. It skips the formatter's check, Error Prone, the examples,
+               the archives, the module acceptance and the tests tagged slow
+  --long       adds fuzzing, wide simulations, full counts and the tests tagged long, which takes hours
+  --long PART  runs only what --long adds to one of these parts:
+$(sed -n -E 's/^([a-z]+ +)[^ ]+ +/                 \1/p' <<<"$long_parts")
+
+Example: ./ibid test --quick
+
+It prints the times of the modules and of the slowest classes, and the programs for whose lack it skipped tests.
+The last line counts the tests. The exit code is 0 when all passed and 1 otherwise.
+END
+}
+
+run_tests() {
+  local log=$home/test.log work=$home/test reports=target/surefire-reports started=$SECONDS
+  local options=() long= part= running= broken=
+  while [ $# -gt 0 ]; do
+    case $1 in
+      --quick) options+=(-Dfast -Dibid.quick=true) reports=target/fast/surefire-reports ;;
+      --long)
+        options+=(-Dibid.long=true) long=1
+        case ${2:--} in -*) ;; *) part=$2 && shift ;; esac
+        ;;
+      -h | --help) print_test_help; return ;;
+      *) fail "unknown option for test: $1; see ./ibid test --help" 2 ;;
+    esac
+    shift
+  done
+  [ -z "$part" ] || cut -d ' ' -f 1 <<<"$long_parts" | grep -q -x -F "$part" || fail "--long has no part $part; see ./ibid test --help" 2
+  if [ -n "$long" ] && [ "${part:-storms}" = storms ]; then
+    local first_storm=$((RANDOM * 32768 + RANDOM))
+    options+=(-Dibid.firstStorm=$first_storm)
+    echo "The fresh storms start at seed $first_storm."
+  fi
+  find_maven
+  take_lock test
+  trap 'stop_mavens; clear_line; drop_lock; exit 130' INT TERM HUP
+  rm -rf "$work" "$root"/*/"$reports" "$root"/examples/*/"$reports"
+  mkdir "$work" && : >"$log" || fail "cannot write to $home"
+  start_maven build 0 -T2 -DskipTests verify
+  await_mavens
+  if [ -z "$broken" ]; then
+    if [ -n "$part" ]; then run_part "$part"; else run_suite; fi
+  fi
+  report
+  local code=$?
+  drop_lock
+  return $code
+}

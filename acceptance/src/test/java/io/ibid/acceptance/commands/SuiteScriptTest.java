@@ -1,0 +1,130 @@
+package io.ibid.acceptance.commands;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.testkit.Command;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code ./ibid test} in a small checkout, with a script in Maven's place that notes what it is asked to run. */
+class SuiteScriptTest {
+    private static final String MAVEN = """
+        #!/bin/sh
+        case "$*" in
+          --version) echo "Apache Maven 3.9.0"; exit ;;
+          *verify) [ ! -f unformatted ] || { echo "[ERROR] Some.java is not formatted"; exit 1; }; exit ;;
+        esac
+        tags=all
+        for argument; do
+          case $argument in
+            -Dsurefire.includesFile=*) classes=${argument#*=} ;;
+            -Dibid.tags.excluded=!long) tags=long ;;
+            surefire:test@*) execution=${argument#*@} ;;
+          esac
+        done
+        sed "s|^|$execution $tags |" "$classes" >>asked
+        [ ! -d results ] || cp -R results/. .
+        echo "skipped: chromedriver is not installed"
+        """;
+
+    @TempDir
+    private Path root;
+
+    @BeforeEach
+    void createCheckout() throws IOException {
+        for (String file : List.of("ibid", ".ci/test.sh", ".ci/programs", "distribution/src/archive/libexec/java.sh")) {
+            write(file, Files.readString(Path.of("..", file)));
+        }
+        assertThat(write("bin/mvn", MAVEN).toFile().setExecutable(true)).isTrue();
+        write("core/src/test/java/Rounds.java", "Boolean.getBoolean(\"ibid" + ".long\")");
+        write("core/src/test/java/FuzzTest.java", "int rounds = Rounds.COUNT;");
+        write("core/src/test/java/PlainTest.java", "");
+        write("acceptance/src/test/java/processes/KillTest.java", "");
+        write("phones/src/test/kotlin/NewTest.kt", "");
+    }
+
+    @Test
+    void every_class_runs_once_and_the_tests_that_run_alone_come_last() throws Exception {
+        test();
+        assertThat(asked())
+                .containsExactlyInAnyOrder(
+                        "default-test all FuzzTest.java",
+                        "default-test all PlainTest.java",
+                        "default-test all processes/KillTest.java",
+                        "default-test all NewTest.java",
+                        "alone all processes/KillTest.java")
+                .endsWith("alone all processes/KillTest.java");
+    }
+
+    @Test
+    void the_parts_together_run_each_long_test_and_each_scaled_class_once() throws Exception {
+        List<String> parts = test("--help")
+                .output()
+                .lines()
+                .filter(line -> line.matches(" {17}[a-z]+ .*"))
+                .map(line -> line.strip().split(" ")[0])
+                .toList();
+        for (String part : parts) {
+            test("--long", part);
+        }
+        assertThat(asked())
+                .containsExactlyInAnyOrder(
+                        "default-test all FuzzTest.java",
+                        "default-test long PlainTest.java",
+                        "default-test long processes/KillTest.java",
+                        "default-test long NewTest.java",
+                        "alone long processes/KillTest.java");
+    }
+
+    @Test
+    void an_unknown_part_is_refused_and_the_storms_name_their_seed() throws Exception {
+        assertThat(test("--long", "storm").output()).startsWith("error: --long has no part storm;");
+        assertThat(test("--long", "storms").output()).containsPattern("storms start at seed \\d+");
+    }
+
+    @Test
+    void the_report_has_times_failures_missing_programs_and_at_last_the_count() throws Exception {
+        write("results/core/target/surefire-reports/TEST-PlainTest.xml", """
+            <testsuite name="PlainTest" time="1,002.5" tests="4" errors="0" skipped="1" failures="1">
+              <testcase name="adds" classname="PlainTest" time="7.25">
+                <failure message="expected &lt;2&gt;" type="AssertionError">
+            """);
+        Command.Result result = test();
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.output()).contains("FAILED PlainTest.adds: expected <2>");
+        assertThat(result.output()).containsPattern("1002.5 s +core +PlainTest").endsWith("""
+            Tests were skipped for lack of chromedriver. On Debian: sudo apt-get install chromium-driver
+            2 passed, 1 failed, 1 skipped
+            """);
+        assertThat(root.resolve(".ibid/test-times.txt")).content().contains("PlainTest.adds");
+    }
+
+    @Test
+    void a_failed_check_fails_the_run() throws Exception {
+        write("unformatted", "");
+        Command.Result result = test();
+        assertThat(result.code()).isEqualTo(1);
+        assertThat(result.output()).contains("Some.java is not formatted", "the build broke");
+    }
+
+    private Command.Result test(String... arguments) throws IOException, InterruptedException {
+        return Command.of("bash", root.resolve("ibid"), "test")
+                .arguments((Object[]) arguments)
+                .with("PATH", root.resolve("bin") + ":" + System.getenv("PATH"))
+                .run();
+    }
+
+    private List<String> asked() throws IOException {
+        return Files.readAllLines(root.resolve("asked"));
+    }
+
+    private Path write(String file, String text) throws IOException {
+        Files.createDirectories(root.resolve(file).getParent());
+        return Files.writeString(root.resolve(file), text);
+    }
+}
