@@ -14,7 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -25,18 +26,22 @@ import picocli.CommandLine.Model.OptionSpec;
  * changed.
  */
 class ReleasedInterfaceTest {
-    @Test
-    void every_released_command_and_flag_is_there_and_no_further_flag_is_required() throws IOException {
+    static final List<String> RELEASES = List.of("0.1.0", "0.2.0");
+
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void every_released_command_and_flag_is_there_and_no_further_flag_is_required(String release) throws IOException {
         List<String> current = describe(Main.commandLine());
         // A command that no longer requires any flag still accepts every released call.
-        assertThat(resource("commands-0.1.0.txt").lines())
+        assertThat(resource("commands-" + release + ".txt").lines())
                 .allSatisfy(line ->
                         assertThat(current).containsAnyOf(line, line.replaceFirst(" requires .*", " requires []")));
     }
 
-    @Test
-    void every_released_setting_is_shown_and_accepts_its_released_default() throws IOException {
-        Value.Struct released = (Value.Struct) Json.parse(resource("settings-0.1.0.json"));
+    @ParameterizedTest
+    @FieldSource("RELEASES")
+    void every_released_setting_is_shown_and_accepts_its_released_default(String release) throws IOException {
+        Value.Struct released = (Value.Struct) Json.parse(resource("settings-" + release + ".json"));
         assertThat(released.size()).isGreaterThan(50);
         try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "settings"))) {
             for (int i = 0; i < released.size(); i++) {

@@ -10,9 +10,12 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +36,17 @@ class ReleasedRoutesTest {
     static void stop() {
         attachment.close();
         server.close();
+    }
+
+    /** {@code OpenApiTest} calls each route of the table. */
+    @Test
+    void every_route_of_0_2_0_is_in_the_table_with_its_role() throws Exception {
+        List<String> released = Files.readAllLines(Path.of("src/test/resources/io/ibid/server/routes-0.2.0.txt"));
+        assertThat(released).hasSizeGreaterThan(50);
+        assertThat(server.http.routes())
+                .map(route ->
+                        route.method() + " " + route.path() + " " + route.role().text())
+                .containsAll(released);
     }
 
     @ParameterizedTest

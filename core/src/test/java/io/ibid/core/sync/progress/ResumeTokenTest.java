@@ -7,6 +7,7 @@ import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import java.util.HexFormat;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -52,6 +53,26 @@ class ResumeTokenTest {
         ResumeToken token = token(queries(2)).advanced(200, 8, position, queries(2), new TreeMap<>(), NOW);
         assertThat(ResumeToken.decode(token.encode())).isEqualTo(token);
         assertThat(token.asOf()).isEqualTo(50);
+    }
+
+    /** Stores hold these bytes, so they never change. */
+    @Test
+    void format_6_has_fixed_bytes() {
+        byte[] stored = HexFormat.of()
+                .parseHex(
+                        "06" // the format
+                                + "6400000007" // commit 100, and its chain
+                                + "32" // evictions are reported up to commit 50,
+                                + "0463617273026163" // and those of the next up to the document "c" of cars
+                                + "011253454c454354202a2046524f4d2060633060" // one complete query,
+                                + "a0" // without arguments
+                                + "010263310000000000000001" // one tag
+                                + "000900"); // nothing parked, compared at 9 ms, no partial backfill
+        EvictionPosition position = new EvictionPosition(51, new DocumentKey("cars", DocumentId.of(Value.of("c"))));
+        ResumeToken token =
+                new ResumeToken(100, 7, position, queries(1), token(queries(1)).tags(), new TreeMap<>(), 9, null);
+        assertThat(token.encode()).isEqualTo(stored);
+        assertThat(ResumeToken.decode(stored)).isEqualTo(token);
     }
 
     @Test
