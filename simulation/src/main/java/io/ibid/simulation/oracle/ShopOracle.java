@@ -22,8 +22,10 @@ import io.ibid.simulation.population.User;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -88,6 +90,9 @@ public final class ShopOracle {
     /** The documents that each user has written on each device, also as INITIAL. An author may see them without the right to read. */
     private final Set<Authored> authored = new HashSet<>();
 
+    /** What the server's own application has evicted. A crash may keep a unit and its eviction, and let neither be published. */
+    private final Map<DocumentKey, VersionVector> evictedByServer = new TreeMap<>();
+
     private record Authored(int device, String user, DocumentKey key) {}
 
     public ShopOracle(Oracle oracle, List<SimulatedPeer> peers) {
@@ -114,6 +119,8 @@ public final class ShopOracle {
         for (Change.DocumentChange document : change.documents()) {
             if (document instanceof Change.Write) {
                 authored.add(new Authored(peer, user.name(), document.key()));
+            } else if (peer == SERVER && document instanceof Change.Evict) {
+                evictedByServer.merge(document.key(), head.vv(document.key()), VersionVector::join);
             }
         }
         if (peer == SERVER || transaction == null) {
@@ -292,7 +299,11 @@ public final class ShopOracle {
     }
 
     private boolean hasReached(int peer, Write write) {
-        return oracle.everShown(peer, write.key).covers(write.dot());
+        return oracle.everShown(peer, write.key).covers(write.dot())
+                || (peer == SERVER
+                        && evictedByServer
+                                .getOrDefault(write.key, VersionVector.EMPTY)
+                                .covers(write.dot()));
     }
 
     private boolean isOnlyOnDevice(Write write) {
