@@ -25,7 +25,7 @@ final class RoundsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void ours_goes_on_alone_until_the_compilers_rest() throws IOException, InterruptedException {
         List<String> turns = new ArrayList<>();
         Rounds.take(1, 1, Better.LOWER, List.of(slowly(side("a", turns)), slowly(side("b", turns))), 1);

@@ -39,8 +39,8 @@ class SimulationRunTest {
 
     @Test
     @Tag("slow")
-    void two_hundred_runs_keep_every_promise_and_a_seed_is_one_run() {
-        List<SimulationRun.Report> reports = run(0, 199);
+    void sixty_runs_keep_every_promise_and_a_seed_is_one_run() {
+        List<SimulationRun.Report> reports = run(0, 59);
         assertThat(reports).extracting(SimulationRun.Report::traceHash).doesNotHaveDuplicates();
         assertThat(run(0, 9)).isEqualTo(reports.subList(0, 10));
     }
@@ -52,17 +52,18 @@ class SimulationRunTest {
         run(0, 29, RunOptions.USUAL.tiny());
     }
 
+    /** {@link RuleTest} runs the first forty. */
     @Test
     @Tag("slow")
-    void a_hundred_storms_break_no_promise() {
-        run(0, 99, RunOptions.STORMY);
+    void forty_storms_break_no_promise() {
+        run(41, 80, RunOptions.STORMY);
     }
 
     @Test
     @Tag("long")
     void thousands_of_runs_keep_every_promise() {
-        run(200, Long.getLong("ibid.seeds", 5_200));
-        run(100, 5_000, RunOptions.STORMY);
+        run(60, Long.getLong("ibid.seeds", 5_200));
+        run(0, 5_000, RunOptions.STORMY);
     }
 
     /** Byte for byte, the numbers of commits and the times included. */

@@ -101,7 +101,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     @Timeout(400)
     void the_folder_of_a_stopped_server_can_be_read_and_checked_but_not_changed() {
         String data;

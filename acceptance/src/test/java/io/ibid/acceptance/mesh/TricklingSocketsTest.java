@@ -83,6 +83,7 @@ class TricklingSocketsTest {
     }
 
     @Test
+    @Tag("long")
     void a_server_sees_the_bytes_of_a_device_that_does_not_fragment_its_messages() throws Exception {
         assertTrickleThenSilence(IMPATIENT.with(LINK_PIECE_BYTES, 1 << 20), 4_000, () -> List.of(server(false)));
     }

@@ -126,6 +126,7 @@ class BreakingLinksTest {
     }
 
     @Test
+    @Tag("long")
     void an_upload_resumes_after_its_sender_was_killed() throws Exception {
         Backlog backlog = new Backlog(1, 150, 4_000);
         try (Shop shop = new Shop()) {

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code ibid import} at one end of a chain of processes; each of its batches is a transaction. */
-@Tag("slow")
+@Tag("long")
 class ImportOverHopsTest {
     private static final int DOCUMENTS = 5_000;
     private static final long BATCH = 500;

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An export of more than a server answers at once. */
-@Tag("slow")
+@Tag("long")
 class LongExportTest {
     @TempDir
     private Path folder;

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server process under the heaviest reading that HTTP allows, while a peer is connected to it. */
-@Tag("slow")
+@Tag("long")
 @Tag("alone")
 class ScanTest {
     private static final int DOCUMENTS = 100_000;

@@ -95,6 +95,7 @@ class SmallDiskTest {
     /** The journal reuses its files, so with a little space left it is RocksDB's flush or compaction that fails. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("long")
     void the_storage_resumes_after_rocksdb_has_found_the_disk_full(boolean isScratch) throws Exception {
         try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 128)) {
             Path directory = disk.root().resolve("store");

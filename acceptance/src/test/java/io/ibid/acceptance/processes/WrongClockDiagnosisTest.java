@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(300)
-@Tag("slow")
+@Tag("long")
 class WrongClockDiagnosisTest {
     private static final String CLOCK_FINDINGS = "SELECT * FROM system:sync_diagnosis WHERE cause = 'wrong_clock'";
 

@@ -75,7 +75,7 @@ final class ServerBenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void light_devices_log_in_and_sync_with_a_real_server() throws IOException, InterruptedException {
         List<Measurement> lines =
                 new IdleDevicesBenchmark("idle", 20, Duration.ofMillis(100)).run(Settings.trial(folder));

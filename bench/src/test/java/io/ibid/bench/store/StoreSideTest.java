@@ -57,7 +57,7 @@ final class StoreSideTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_row_gives_one_line_for_each_reference() throws IOException, InterruptedException {
         WorkBenchmark row = new WorkBenchmark(
                 "store/test", Profile.SMALL, settings -> new StoreWork.Select(2, 500, 500), 0.7, null);

@@ -35,7 +35,7 @@ final class SyncBenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_first_sync_gives_a_line_for_its_speed_and_one_for_its_bytes() throws IOException, InterruptedException {
         List<Measurement> lines = new FirstSyncBenchmark("sync/test", 300, 1.0).run(Settings.trial(folder));
         assertThat(lines).extracting(Measurement::reference).containsExactly("socket+rocksdb", "json");
@@ -44,7 +44,7 @@ final class SyncBenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_first_sync_between_two_processes_is_compared_with_its_floor() throws IOException {
         List<Measurement> lines = new LargeSyncBenchmark("sync/test", 3_000, 3_000).run(Settings.trial(folder));
         assertThat(lines).extracting(Measurement::reference).containsExactly("socket+rocksdb");
@@ -58,7 +58,7 @@ final class SyncBenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void the_tap_counts_what_passes_and_how_often_it_goes_to_and_fro() throws IOException, InterruptedException {
         try (Supplier supplier = new Supplier(folder.resolve("supplier"), 50);
                 Tap tap = new Tap(supplier.address(), 50);

@@ -44,19 +44,19 @@ class WireBenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_return_is_timed_for_each_change() throws Exception {
         assertThat(value(new ReturnBenchmark("wire/test", 1_000))).isPositive();
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void what_a_partner_looks_through_is_timed_for_each_change() throws Exception {
         assertThat(value(new ScanBenchmark("wire/test", 1_000))).isPositive();
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_first_contact_is_timed_until_both_know_that_they_are_equal() throws Exception {
         List<Measurement> lines = new EqualSetsBenchmark("wire/test", 500, 0).run(settings());
         assertThat(lines).extracting(Measurement::unit).containsExactly("docs/s", "B");
@@ -65,7 +65,7 @@ class WireBenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_signed_catalogue_is_timed_on_each_hop_and_takes_more_bytes() throws Exception {
         List<Measurement> lines = new SignedBenchmark("wire/test", 500).run(settings());
         assertThat(lines).extracting(Measurement::unit).containsExactly("us/doc", "us/doc", "us/doc", "B/doc");
@@ -82,7 +82,7 @@ class WireBenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void every_document_travels_once_to_each_peer_at_the_least() throws Exception {
         assertThat(value(new MeshBenchmark("wire/test", 5, 10))).isGreaterThan(1);
     }
@@ -101,7 +101,7 @@ class WireBenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void updates_go_through_one_link_and_documents_to_a_crowd() throws Exception {
         assertThat(value(new SustainedBenchmark("wire/test", 2, 1))).isGreaterThan(50);
         assertThat(value(new CrowdBenchmark("wire/test", 3, 20))).isGreaterThan(20);

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-@Tag("slow")
+@Tag("long")
 class BrokersTest {
     @Test
     void a_closed_port_is_told_from_one_that_does_not_speak_kafka() throws IOException {

@@ -23,6 +23,7 @@ class OrderedKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void bytes_sort_as_values_do() {
         ValueGenerator generator = new ValueGenerator(31);
         for (int round = 0; round < 100_000; round++) {

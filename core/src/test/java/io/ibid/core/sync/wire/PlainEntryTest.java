@@ -122,7 +122,8 @@ final class PlainEntryTest {
         ValueGenerator values = new ValueGenerator(2);
         int rejected = 0;
         int plainOnes = 0;
-        for (int i = 0; i < 20_000; i++) {
+        int rounds = Boolean.getBoolean("ibid.long") ? 20_000 : 4_000;
+        for (int i = 0; i < rounds; i++) {
             byte[] bytes = bytes(generated(values).extract(Known.NOTHING));
             bytes[values.random().nextInt(1, bytes.length)] =
                     (byte) values.random().nextInt(i % 2 == 0 ? 256 : 32);
@@ -139,8 +140,8 @@ final class PlainEntryTest {
                 plainOnes++;
             }
         }
-        assertThat(rejected).isGreaterThan(2_000);
-        assertThat(plainOnes).isGreaterThan(2_000);
+        assertThat(rejected).isGreaterThan(rounds / 10);
+        assertThat(plainOnes).isGreaterThan(rounds / 10);
     }
 
     @Test
