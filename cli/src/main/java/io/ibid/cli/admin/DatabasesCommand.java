@@ -1,19 +1,13 @@
 package io.ibid.cli.admin;
 
 import io.ibid.cli.client.ApiClient;
-import io.ibid.cli.options.FormatOption;
-import io.ibid.cli.options.ServerChoice;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Printable;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ./ibid databases}: creates, lists and drops the databases of a server. */
 @Command(
@@ -29,7 +23,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid databases list --url http://127.0.0.1:4080 --api-key KEY",
             "  ./ibid databases drop shop --url http://127.0.0.1:4080 --api-key KEY"
         })
-public final class DatabasesCommand implements Callable<Integer> {
+public final class DatabasesCommand extends ResourceCommand {
     /** What to do. */
     enum Action {
         CREATE,
@@ -47,33 +41,30 @@ public final class DatabasesCommand implements Callable<Integer> {
             description = "The database to create or drop: 1 to 64 letters, digits, _ and -.")
     private @Nullable String id;
 
-    @Mixin
-    private ServerChoice server = new ServerChoice();
-
-    @Mixin
-    private FormatOption format = new FormatOption();
-
-    @Spec
-    private CommandSpec spec;
+    @Override
+    void checkOptions() {
+        if (action == Action.LIST && id != null) {
+            throw CommandFailure.usage("databases list takes no id");
+        }
+    }
 
     @Override
-    public Integer call() {
-        try (ApiClient api = server.connect(null)) {
-            switch (action) {
-                case CREATE ->
-                    print(
-                            "created",
-                            api.call(
-                                    "POST",
-                                    "databases",
-                                    Value.Struct.builder()
-                                            .put("id", Value.of(id()))
-                                            .build()));
-                case LIST -> list(api);
-                case DROP -> print("dropped", api.call("DELETE", "databases/" + ApiClient.segment(id()), null));
-            }
+    @Nullable
+    String database() {
+        return null;
+    }
+
+    @Override
+    void run(ApiClient api) {
+        switch (action) {
+            case CREATE -> report("created", api.call("POST", "databases", request()));
+            case LIST -> printList(api.call("GET", "databases", null).get("databases"), List.of("id", "main"));
+            case DROP -> report("dropped", api.call("DELETE", "databases/" + ApiClient.segment(id()), null));
         }
-        return 0;
+    }
+
+    private Value.Struct request() {
+        return Value.Struct.builder().put("id", Value.of(id())).build();
     }
 
     private String id() {
@@ -83,20 +74,7 @@ public final class DatabasesCommand implements Callable<Integer> {
         return id;
     }
 
-    private void list(ApiClient api) {
-        if (id != null) {
-            throw CommandFailure.usage("databases list takes no id");
-        }
-        format.printer(spec.commandLine())
-                .printList(api.call("GET", "databases", null).get("databases"), List.of("id", "main"));
-    }
-
-    private void print(String verb, Value.Struct database) {
-        spec.commandLine()
-                .getOut()
-                .println(
-                        format.isJson()
-                                ? Printable.json(database)
-                                : verb + " the database " + Printable.json(database.get("id")));
+    private void report(String verb, Value.Struct database) {
+        print(database, verb + " the database " + Printable.json(database.get("id")));
     }
 }

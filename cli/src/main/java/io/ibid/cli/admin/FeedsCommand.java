@@ -1,22 +1,17 @@
 package io.ibid.cli.admin;
 
 import io.ibid.cli.client.ApiClient;
-import io.ibid.cli.options.FormatOption;
-import io.ibid.cli.options.ServerChoice;
 import io.ibid.cli.options.TrafficOptions;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Printable;
-import java.io.PrintWriter;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ./ibid feeds}: manages the change feeds of a database. */
 @Command(
@@ -31,7 +26,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid feeds create search --collection products --backfill --topic products --kafka 127.0.0.1:9092 --url URL",
             "  ./ibid feeds list --url URL"
         })
-public final class FeedsCommand implements Callable<Integer> {
+public final class FeedsCommand extends ResourceCommand {
     private static final List<String> COLUMNS =
             List.of("name", "collection", "condition", "sink", "state", "lagEvents", "lagSeconds", "error");
     private static final long RETENTION_BYTES_MAX = 1L << 50;
@@ -50,9 +45,6 @@ public final class FeedsCommand implements Callable<Integer> {
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The same as --name.")
     private @Nullable String positionalName;
-
-    @Mixin
-    private ServerChoice server = new ServerChoice();
 
     @Option(
             names = "--database",
@@ -87,28 +79,8 @@ public final class FeedsCommand implements Callable<Integer> {
     @Mixin
     private FeedSinkOptions sink = new FeedSinkOptions();
 
-    @Mixin
-    private FormatOption format = new FormatOption();
-
-    @Spec
-    private CommandSpec spec;
-
     @Override
-    public Integer call() {
-        checkOptions();
-        try (ApiClient api = server.connect(database)) {
-            switch (action) {
-                case CREATE -> report("created", api.call("POST", "feeds", request()));
-                case LIST -> list(api.call("GET", "feeds", null).get("feeds"));
-                case SHOW -> show(api.call("GET", path(), null));
-                case UPDATE -> report("updated", api.call("POST", path() + "/sink", sink.request()));
-                case DELETE -> report("deleted", api.call("DELETE", path(), null));
-            }
-        }
-        return 0;
-    }
-
-    private void checkOptions() {
+    void checkOptions() {
         if (action != Action.CREATE && (collection != null || condition != null || backfill || retention != null)) {
             throw CommandFailure.usage(
                     "--collection, --where, --backfill and --retention can only be used with feeds create");
@@ -124,14 +96,25 @@ public final class FeedsCommand implements Callable<Integer> {
         }
     }
 
+    @Override
+    @Nullable
+    String database() {
+        return database;
+    }
+
+    @Override
+    void run(ApiClient api) {
+        switch (action) {
+            case CREATE -> report("created", api.call("POST", "feeds", request()));
+            case LIST -> list(api.call("GET", "feeds", null).get("feeds"));
+            case SHOW -> show(api.call("GET", path(), null));
+            case UPDATE -> report("updated", api.call("POST", path() + "/sink", sink.request()));
+            case DELETE -> report("deleted", api.call("DELETE", path(), null));
+        }
+    }
+
     private String name() {
-        if (name != null && positionalName == null) {
-            return name;
-        }
-        if (name == null && positionalName != null) {
-            return positionalName;
-        }
-        throw CommandFailure.usage("name one feed, with --name NAME");
+        return oneName("feed", name, positionalName);
     }
 
     private String path() {
@@ -142,8 +125,8 @@ public final class FeedsCommand implements Callable<Integer> {
         Long retentionBytes = TrafficOptions.bytes("--retention", retention, RETENTION_BYTES_MAX);
         return Value.Struct.builder()
                 .put("name", Value.of(name()))
-                .put("collection", collection == null ? Value.NULL : Value.of(collection))
-                .put("condition", condition == null ? Value.NULL : Value.of(condition))
+                .put("collection", textOrNull(collection))
+                .put("condition", textOrNull(condition))
                 .put("backfill", Value.of(backfill))
                 .put("retentionBytes", retentionBytes == null ? Value.NULL : Value.of((long) retentionBytes))
                 .put("sink", sink.request())
@@ -153,32 +136,28 @@ public final class FeedsCommand implements Callable<Integer> {
     /** A generated secret goes to stdout alone, so that a script can capture it. */
     private void report(String verb, Value.Struct feed) {
         String sentence = verb + " the feed " + Printable.json(feed.get("name"));
-        if (format.isJson()) {
-            out().println(Printable.json(feed));
-        } else if (feed.get("secret") instanceof Value.Text(String secret)) {
-            out().println(secret);
-            spec.commandLine().getErr().println(sentence + "; its signing secret is shown only this once");
+        if (!isJson() && feed.get("secret") instanceof Value.Text(String secret)) {
+            print(feed, secret);
+            err().println(sentence + "; its signing secret is shown only this once");
         } else {
-            out().println(sentence);
+            print(feed, sentence);
         }
     }
 
     private void show(Value.Struct feed) {
-        if (format.isJson()) {
-            out().println(Printable.json(feed));
-            return;
-        }
+        StringJoiner lines = new StringJoiner(System.lineSeparator());
         for (int i = 0; i < feed.size(); i++) {
-            out().printf("%-16s %s%n", feed.name(i), Printable.json(feed.value(i)));
+            lines.add("%-16s %s".formatted(feed.name(i), Printable.json(feed.value(i))));
         }
+        print(feed, lines.toString());
     }
 
     private void list(Value feeds) {
-        Value rows = !format.isJson() && feeds instanceof Value.Array all
+        Value rows = !isJson() && feeds instanceof Value.Array all
                 ? new Value.Array(
                         all.elements().stream().map(FeedsCommand::summary).toList())
                 : feeds;
-        format.printer(spec.commandLine()).printList(rows, COLUMNS);
+        printList(rows, COLUMNS);
     }
 
     private static Value summary(Value feed) {
@@ -189,9 +168,5 @@ public final class FeedsCommand implements Callable<Integer> {
         Value.Struct.Builder row = Value.Struct.builder();
         COLUMNS.forEach(column -> row.put(column, column.equals("sink") ? destination : fields.get(column)));
         return row.build();
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
     }
 }

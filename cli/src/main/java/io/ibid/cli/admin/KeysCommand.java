@@ -1,26 +1,19 @@
 package io.ibid.cli.admin;
 
 import io.ibid.cli.client.ApiClient;
-import io.ibid.cli.options.FormatOption;
 import io.ibid.cli.options.PermissionsFile;
-import io.ibid.cli.options.ServerChoice;
 import io.ibid.cli.terminal.Console;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Printable;
-import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ./ibid keys}: creates, lists and revokes the API keys of a database. */
 @Command(
@@ -35,7 +28,9 @@ import picocli.CommandLine.Spec;
             "  ./ibid keys list --url http://127.0.0.1:4080 --api-key KEY",
             "  ./ibid keys revoke --name reports --url http://127.0.0.1:4080 --api-key KEY"
         })
-public final class KeysCommand implements Callable<Integer> {
+public final class KeysCommand extends ResourceCommand {
+    private static final List<String> COLUMNS = List.of("name", "role", "createdAt", "expiresAt");
+
     /** What to do. */
     enum Action {
         CREATE,
@@ -48,9 +43,6 @@ public final class KeysCommand implements Callable<Integer> {
 
     @Parameters(index = "1", arity = "0..1", paramLabel = "NAME", description = "The same as --name.")
     private @Nullable String positionalName;
-
-    @Mixin
-    private ServerChoice server = new ServerChoice();
 
     @Option(
             names = "--database",
@@ -81,50 +73,36 @@ public final class KeysCommand implements Callable<Integer> {
                     "When a new key expires: a duration (90d, 12h, 30m, 45s), a date or time in ISO 8601, or never. Default: in one year.")
     private @Nullable String expires;
 
-    @Mixin
-    private FormatOption format = new FormatOption();
-
-    @Spec
-    private CommandSpec spec;
-
     @Override
-    public Integer call() {
+    void checkOptions() {
         if (action != Action.CREATE && (role != null || permissions != null || expires != null)) {
             throw CommandFailure.usage("--role, --permissions and --expires can only be used with keys create");
         }
-        try (ApiClient api = server.connect(database)) {
-            switch (action) {
-                case CREATE -> printCreated(api.call("POST", "keys", request()));
-                case LIST -> list(api);
-                case REVOKE -> {
-                    Value.Struct key = api.call("DELETE", "keys/" + ApiClient.segment(name()), null);
-                    out().println(
-                                    format.isJson()
-                                            ? Printable.json(key)
-                                            : "revoked the key " + Printable.json(key.get("name")));
-                }
-            }
-        }
-        return 0;
-    }
-
-    private void list(ApiClient api) {
-        if (name != null || positionalName != null) {
+        if (action == Action.LIST && (name != null || positionalName != null)) {
             throw CommandFailure.usage("keys list takes no name");
         }
-        format.printer(spec.commandLine())
-                .printList(
-                        api.call("GET", "keys", null).get("keys"), List.of("name", "role", "createdAt", "expiresAt"));
+    }
+
+    @Override
+    @Nullable
+    String database() {
+        return database;
+    }
+
+    @Override
+    void run(ApiClient api) {
+        switch (action) {
+            case CREATE -> printCreated(api.call("POST", "keys", request()));
+            case LIST -> printList(api.call("GET", "keys", null).get("keys"), COLUMNS);
+            case REVOKE -> {
+                Value.Struct key = api.call("DELETE", "keys/" + ApiClient.segment(name()), null);
+                print(key, "revoked the key " + Printable.json(key.get("name")));
+            }
+        }
     }
 
     private String name() {
-        if (name != null && positionalName == null) {
-            return name;
-        }
-        if (name == null && positionalName != null) {
-            return positionalName;
-        }
-        throw CommandFailure.usage("name one key, with --name NAME");
+        return oneName("key", name, positionalName);
     }
 
     private Value.Struct request() {
@@ -137,7 +115,7 @@ public final class KeysCommand implements Callable<Integer> {
                 .put(
                         "permissions",
                         permissions == null ? Value.NULL : read(permissions).toValue())
-                .put("expires", expires == null ? Value.NULL : Value.of(expires))
+                .put("expires", textOrNull(expires))
                 .build();
     }
 
@@ -154,17 +132,12 @@ public final class KeysCommand implements Callable<Integer> {
         if (!(created.get("key") instanceof Value.Text(String key))) {
             throw CommandFailure.failure("the server's response has no key");
         }
-        PrintWriter err = spec.commandLine().getErr();
         if (permissions != null && "admin".equals(role)) {
-            Console.warning(err, "a key with --permissions cannot administer the database, so it has the role write");
+            Console.warning(err(), "a key with --permissions cannot administer the database, so it has the role write");
         }
-        out().println(format.isJson() ? Printable.json(created) : key);
+        print(created, key);
         String expiry =
                 created.get("expiresAt") instanceof Value.Text(String time) ? "expires at " + time : "never expires";
-        err.println("The key is shown only this once. It " + expiry + ".");
-    }
-
-    private PrintWriter out() {
-        return spec.commandLine().getOut();
+        err().println("The key is shown only this once. It " + expiry + ".");
     }
 }

@@ -1,19 +1,13 @@
 package io.ibid.cli.admin;
 
 import io.ibid.cli.client.ApiClient;
-import io.ibid.cli.options.FormatOption;
-import io.ibid.cli.options.ServerChoice;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.message.CommandFailure;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
 /** {@code ./ibid revocations}: revokes the logins of devices, and lists the revocations of a database. */
 @Command(
@@ -28,7 +22,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid revocations create --filter \"identityServiceMetadata.shop = 'north'\" --url http://127.0.0.1:4080 --api-key KEY",
             "  ./ibid revocations list --url http://127.0.0.1:4080 --api-key KEY"
         })
-public final class RevocationsCommand implements Callable<Integer> {
+public final class RevocationsCommand extends ResourceCommand {
     private static final String PATH = "auth/revocations";
 
     /** What to do. */
@@ -39,9 +33,6 @@ public final class RevocationsCommand implements Callable<Integer> {
 
     @Parameters(index = "0", paramLabel = "create|list", description = "What to do.")
     private Action action;
-
-    @Mixin
-    private ServerChoice server = new ServerChoice();
 
     @Option(
             names = "--database",
@@ -61,30 +52,30 @@ public final class RevocationsCommand implements Callable<Integer> {
     @Option(names = "--reason", paramLabel = "TEXT", description = "A note for the list. Every device can read it.")
     private @Nullable String reason;
 
-    @Mixin
-    private FormatOption format = new FormatOption();
-
-    @Spec
-    private CommandSpec spec;
-
     @Override
-    public Integer call() {
+    void checkOptions() {
         if (action == Action.LIST && (user != null || filter != null || reason != null)) {
             throw CommandFailure.usage("--user, --filter and --reason can only be used with revocations create");
         }
-        try (ApiClient api = server.connect(database)) {
-            Value rows = switch (action) {
-                case CREATE -> new Value.Array(List.of(api.call("POST", PATH, request())));
-                case LIST -> api.call("GET", PATH, null).get("revocations");
-            };
-            format.printer(spec.commandLine()).printList(rows, List.of("createdAt", "filter", "args", "reason", "_id"));
-        }
-        return 0;
+    }
+
+    @Override
+    @Nullable
+    String database() {
+        return database;
+    }
+
+    @Override
+    void run(ApiClient api) {
+        Value rows = switch (action) {
+            case CREATE -> new Value.Array(List.of(api.call("POST", PATH, request())));
+            case LIST -> api.call("GET", PATH, null).get("revocations");
+        };
+        printList(rows, List.of("createdAt", "filter", "args", "reason", "_id"));
     }
 
     private Value.Struct request() {
-        Value.Struct.Builder request =
-                Value.Struct.builder().put("reason", reason == null ? Value.NULL : Value.of(reason));
+        Value.Struct.Builder request = Value.Struct.builder().put("reason", textOrNull(reason));
         if (user != null && filter == null) {
             return request.put("filter", Value.of("userID = :user"))
                     .put(
