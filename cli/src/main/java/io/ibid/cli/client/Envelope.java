@@ -1,13 +1,21 @@
 package io.ibid.cli.client;
 
-import io.ibid.core.value.Json;
-import io.ibid.core.value.MalformedException;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParseException;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import io.ibid.core.value.Value;
 import io.ibid.transfer.client.Cancellation;
+import io.ibid.transfer.json.Jackson;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,104 +23,118 @@ import org.jspecify.annotations.Nullable;
  * rows are known at once, those behind them after the last row.
  */
 final class Envelope implements AutoCloseable {
-    private static final String ROWS = "items";
+    /** The most values and characters in one row, and in all other members together. */
+    static final int SIZE_MAX = 16 << 20;
+
+    private static final JsonFactory JSON = Jackson.factory(SIZE_MAX).build();
 
     private final Cancellation cancellation;
-    private final JsonPieces pieces;
-    private final Value.Struct.Builder members = Value.Struct.builder();
-    private Value.Struct known = Value.Struct.EMPTY;
+    private final JsonParser parser;
+    private final Map<String, Value> members = new HashMap<>();
     private boolean isInRows;
-    private boolean isFirst = true;
+    private long size;
 
-    /** Takes over the stream, which should be buffered, and reads up to the first row. */
+    /** Takes over the stream, and reads up to the first row. */
     Envelope(InputStream body, Cancellation cancellation) {
         this.cancellation = cancellation;
         try {
-            this.pieces = new JsonPieces(body);
-            if (!pieces.skipIf('{')) {
-                throw notAnAnswer("it is not a JSON object");
-            }
+            this.parser = JSON.createParser(body);
+            require(parser.nextToken() == JsonToken.START_OBJECT, "it is not a JSON object");
+            readMembers();
         } catch (IOException broken) {
-            throw cutOff(broken);
+            throw failure(broken);
         }
-        readMembers();
     }
 
     /** A member that is no row, MISSING when it was not read yet or is not there. */
     Value get(String name) {
-        return known.get(name);
+        return members.getOrDefault(name, Value.MISSING);
     }
 
     /** The next row, null after the last one. */
     Value.@Nullable Struct next() {
-        if (!isInRows) {
-            return null;
-        }
+        size = 0;
         try {
-            if (pieces.skipIf(']')) {
-                isInRows = false;
-                isFirst = false;
+            if (isInRows && parser.hasToken(JsonToken.END_OBJECT) && parser.nextToken() == JsonToken.END_ARRAY) {
                 readMembers();
+            }
+            if (!isInRows) {
                 return null;
             }
-            if (!isFirst && !pieces.skipIf(',')) {
-                throw notAnAnswer("its rows are not separated by commas");
-            }
-            isFirst = false;
-            if (parse(pieces.value()) instanceof Value.Struct row) {
-                return row;
-            }
-            throw notAnAnswer("a row is not an object");
+            require(parser.hasToken(JsonToken.START_OBJECT), "a row is not an object");
+            return object();
         } catch (IOException broken) {
-            throw cutOff(broken);
-        } catch (JsonPieces.Broken broken) {
-            throw notAnAnswer(broken.problem());
+            throw failure(broken);
         }
     }
 
-    private void readMembers() {
-        try {
-            while (!pieces.skipIf('}')) {
-                if (!isFirst && !pieces.skipIf(',')) {
-                    throw notAnAnswer("its members are not separated by commas");
-                }
-                isFirst = false;
-                String name = parse(pieces.value()) instanceof Value.Text text ? text.value() : "";
-                if (!pieces.skipIf(':')) {
-                    throw notAnAnswer("a member has no value");
-                }
-                if (!name.equals(ROWS) || !pieces.skipIf('[')) {
-                    members.put(name, parse(pieces.value()));
-                } else if (!pieces.skipIf(']')) {
-                    isInRows = true;
-                    isFirst = true;
-                    break;
-                }
+    /** Reads up to the first row, or to the end of a response that has no further row. */
+    private void readMembers() throws IOException {
+        isInRows = false;
+        while (!isInRows && parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = text();
+            if (parser.nextToken() == JsonToken.START_ARRAY && name.equals("items")) {
+                isInRows = parser.nextToken() != JsonToken.END_ARRAY;
+            } else {
+                members.put(name, value());
             }
-        } catch (IOException broken) {
-            throw cutOff(broken);
-        } catch (JsonPieces.Broken broken) {
-            throw notAnAnswer(broken.problem());
-        }
-        known = members.build();
-    }
-
-    private static Value parse(byte[] piece) {
-        try {
-            return Json.parse(piece);
-        } catch (MalformedException malformed) {
-            throw notAnAnswer(String.valueOf(malformed.getMessage())
-                    + firstLine(new String(piece, 0, Math.min(piece.length, 200), StandardCharsets.UTF_8)));
         }
     }
 
-    private static String firstLine(String text) {
-        return text.isBlank() ? "" : ": " + text.strip().lines().findFirst().orElse("");
+    private Value value() throws IOException {
+        grow(1);
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> object();
+            case START_ARRAY -> {
+                List<Value> elements = new ArrayList<>();
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    elements.add(value());
+                }
+                yield new Value.Array(elements);
+            }
+            case VALUE_STRING -> Value.of(text());
+            case VALUE_NUMBER_INT -> Value.of(parser.getLongValue());
+            case VALUE_NUMBER_FLOAT -> Value.of(parser.getDoubleValue());
+            case VALUE_NULL -> Value.NULL;
+            default -> Value.of(parser.getBooleanValue());
+        };
     }
 
-    private CommandFailure cutOff(IOException broken) {
+    private Value.Struct object() throws IOException {
+        Value.Struct.Builder fields = Value.Struct.builder();
+        while (parser.nextToken() == JsonToken.FIELD_NAME) {
+            String name = text();
+            parser.nextToken();
+            fields.put(name, value());
+        }
+        return fields.build();
+    }
+
+    private String text() throws IOException {
+        grow(parser.getTextLength());
+        return parser.getText();
+    }
+
+    private void grow(int amount) throws IOException {
+        size += amount;
+        require(size <= SIZE_MAX, "a value is larger than 16 MiB");
+    }
+
+    private void require(boolean condition, String problem) throws IOException {
+        if (!condition) {
+            throw new JsonParseException(parser, problem);
+        }
+    }
+
+    private CommandFailure failure(IOException broken) {
         if (cancellation.isRequested()) {
             return cancelled();
+        }
+        if (broken instanceof JsonProcessingException syntax) {
+            String line = syntax.getLocation() == null
+                    ? ""
+                    : ", line " + syntax.getLocation().getLineNr();
+            return CommandFailure.failure("cannot parse the server's response" + line + ": " + Jackson.problem(syntax));
         }
         return CommandFailure.failure("the connection broke in the middle of the response: " + broken.getMessage());
     }
@@ -121,12 +143,12 @@ final class Envelope implements AutoCloseable {
         return CommandFailure.failure("The statement was cancelled");
     }
 
-    private static CommandFailure notAnAnswer(String problem) {
-        return CommandFailure.failure("cannot parse the server's response: " + problem);
-    }
-
     @Override
     public void close() {
-        pieces.close();
+        try {
+            parser.close();
+        } catch (IOException leftOpen) {
+            throw new UncheckedIOException(leftOpen);
+        }
     }
 }

@@ -8,7 +8,6 @@ import io.ibid.core.value.Value;
 import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.message.CommandFailure;
-import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
@@ -39,15 +38,14 @@ public final class HttpStatementClient implements StatementClient {
         if (response.statusCode() != 200) {
             throw api.refusal(response);
         }
-        HttpAnswer answer =
-                new HttpAnswer(new Envelope(new BufferedInputStream(response.body(), 1 << 16), cancellation));
         try {
+            HttpAnswer answer = new HttpAnswer(new Envelope(response.body(), cancellation));
             answer.requireSuccess();
+            return answer;
         } catch (CommandFailure failure) {
-            answer.close();
+            ApiClient.abort(response);
             throw failure;
         }
-        return answer;
     }
 
     /** The body is JSON, or CBOR where JSON would lose a binary value or exceed the server's limit with its escapes. */

@@ -7,7 +7,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Runs a query again and again, because nothing tells over HTTP when its result has changed. */
+/** Watches a query over HTTP by polling. Unlike the route {@code store/observe}, this works with every release. */
 final class PollingWatch implements Watch {
     private final Supplier<Answer> query;
     private final long intervalMs;

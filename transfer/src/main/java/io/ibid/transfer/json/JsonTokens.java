@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.ibid.core.value.Value;
@@ -17,14 +16,10 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** One pass over the tokens of a JSON file. Accepts comments, a comma after the last element, and NaN, which people and Python write. */
 final class JsonTokens implements AutoCloseable {
-    /** Jackson's advice to programmers, at the end of its messages. */
-    private static final Pattern ADVICE = Pattern.compile("(?s)( \\(for |: enable `|, from `| \\(start marker).*");
-
     private final InputFile file;
     private final Warnings warnings;
     private final UnaryOperator<Value> wrappers;
@@ -39,16 +34,10 @@ final class JsonTokens implements AutoCloseable {
         this.file = file;
         this.warnings = warnings;
         this.wrappers = wrappers;
-        JsonFactory factory = JsonFactory.builder()
+        JsonFactory factory = Jackson.factory(RecordLimit.bytes())
                 .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
                 .enable(JsonReadFeature.ALLOW_TRAILING_COMMA)
                 .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
-                .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)
-                .disable(JsonFactory.Feature.FAIL_ON_SYMBOL_HASH_OVERFLOW)
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxStringLength(RecordLimit.bytes())
-                        .maxNameLength(RecordLimit.bytes())
-                        .build())
                 .build();
         try {
             this.parser = factory.createParser(file.openText());
@@ -205,9 +194,9 @@ final class JsonTokens implements AutoCloseable {
         if (!(broken instanceof JsonProcessingException syntax)) {
             return file.failure(valueLine, String.valueOf(broken.getMessage()));
         }
-        String problem = ADVICE.matcher(syntax.getOriginalMessage()).replaceFirst("");
+        String problem = Jackson.problem(syntax);
         if (syntax instanceof StreamConstraintsException) {
-            return problem.startsWith("String") ? tooLarge() : file.failure(valueLine, problem + ")");
+            return problem.startsWith("String") ? tooLarge() : file.failure(valueLine, problem);
         }
         if (problem.startsWith("Unexpected end-of-input")) {
             return file.failure(valueLine, "Not JSON: the file ends in the middle of a value");
