@@ -18,6 +18,13 @@ public final class ImportChoice {
     private @Nullable String collection;
 
     @Option(
+            names = "--id",
+            paramLabel = "FIELD",
+            description =
+                    "The column or field whose value becomes the _id, such as sku. Default: _id, or a generated id.")
+    private @Nullable String idField;
+
+    @Option(
             names = "--on-conflict",
             paramLabel = "fail|nothing|update",
             defaultValue = "fail",
@@ -74,7 +81,8 @@ public final class ImportChoice {
     private boolean keepsWrappers;
 
     public ImportOptions options() {
-        return new ImportOptions(collection, conflict, encoding, csvOptions(), new JsonOptions(records, keepsWrappers));
+        return new ImportOptions(
+                collection, idField, conflict, encoding, csvOptions(), new JsonOptions(records, keepsWrappers));
     }
 
     public boolean isDryRun() {

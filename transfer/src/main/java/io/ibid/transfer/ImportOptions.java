@@ -9,10 +9,12 @@ import org.jspecify.annotations.Nullable;
  * What the user has said about an import.
  *
  * @param collection where the documents go; only an archive can do without
+ * @param idField the column or field whose value becomes the {@code _id}; null to use {@code _id} itself, or to generate ids
  * @param encoding null to detect it
  */
 public record ImportOptions(
         @Nullable String collection,
+        @Nullable String idField,
         Conflict conflict,
         @Nullable Charset encoding,
         CsvOptions csv,
@@ -37,6 +39,6 @@ public record ImportOptions(
 
     /** Detects everything about the file, and fails at an id that is taken. */
     public static ImportOptions into(@Nullable String collection) {
-        return new ImportOptions(collection, Conflict.FAIL, null, CsvOptions.DETECT, JsonOptions.DETECT);
+        return new ImportOptions(collection, null, Conflict.FAIL, null, CsvOptions.DETECT, JsonOptions.DETECT);
     }
 }

@@ -130,16 +130,22 @@ public final class Importer {
                     + (isArchive ? " is an archive" : " is a table"));
         }
         String collection = options.collection();
+        String idField = options.idField();
         if (isArchive) {
+            if (idField != null) {
+                throw CommandFailure.usage(
+                        "--id is for JSON and CSV; " + file.name() + " is an archive, which keeps its ids");
+            }
             return new ArchiveSource(file, collection, warnings);
         }
         if (collection == null) {
             throw CommandFailure.usage(
                     "missing --collection for " + file.name() + "; only an .ibid file names its own collections");
         }
-        return isJson
+        EntrySource source = isJson
                 ? new JsonSource(file, collection, options.json(), warnings)
-                : new CsvSource(file, collection, options.csv(), warnings);
+                : new CsvSource(file, collection, options.csv(), idField == null ? "_id" : idField, warnings);
+        return idField == null ? source : new IdFromField(source, idField, file, warnings);
     }
 
     private String summary(BatchWriter writer, long elapsedMs) {

@@ -21,9 +21,12 @@ import io.ibid.transfer.file.Warnings;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a whole file and refuses what the database would refuse, so that a broken file is not imported in part. One use. */
@@ -104,7 +107,7 @@ final class Validation {
         if (document.id().equals(Value.MISSING)) {
             if (firstLineWithoutId == null) {
                 firstLineWithoutId = document.line();
-                warnOfMisspeltId(document);
+                warnOfUnusedId(document);
             }
             return;
         }
@@ -119,14 +122,24 @@ final class Validation {
         }
     }
 
-    private void warnOfMisspeltId(Entry.Document document) {
+    /** Names a field that looks like the id: one with a usual name, or {@code order_id} in the collection {@code orders}. */
+    private void warnOfUnusedId(Entry.Document document) {
         Value.Struct fields = document.content().fields();
-        for (int i = 0; i < fields.size(); i++) {
-            if (fields.name(i).strip().equalsIgnoreCase("_id")) {
-                warnings.add(file.at(
-                        document.line(), Warnings.quote(fields.name(i)) + " is not _id, so ids will be generated"));
-            }
-        }
+        String collection = comparable(document.collection());
+        List<String> idNames =
+                List.of("id", collection + "id", collection.replaceFirst("s$", "") + "id", "uuid", "guid", "sku");
+        IntStream.range(0, fields.size())
+                .mapToObj(fields::name)
+                .filter(name -> idNames.contains(comparable(name)))
+                .min(Comparator.comparingInt(name -> idNames.indexOf(comparable(name))))
+                .map(Warnings::quote)
+                .ifPresent(name -> warnings.add(file.at(
+                        document.line(),
+                        name + " is not _id, so ids will be generated; --id " + name + " takes them from it")));
+    }
+
+    private static String comparable(String name) {
+        return name.toLowerCase(Locale.ROOT).replaceAll("[\\s_-]", "");
     }
 
     private void checkSize(Entry.Document document) {

@@ -137,7 +137,12 @@ class ImportTest {
         db.importFile(
                 file,
                 new ImportOptions(
-                        collection, ImportOptions.Conflict.FAIL, cyrillic, CsvOptions.DETECT, JsonOptions.DETECT));
+                        collection,
+                        null,
+                        ImportOptions.Conflict.FAIL,
+                        cyrillic,
+                        CsvOptions.DETECT,
+                        JsonOptions.DETECT));
         assertThat(stored()).isEqualTo("{'_id':'чай'}");
     }
 
@@ -258,7 +263,7 @@ class ImportTest {
         CsvOptions csv = new CsvOptions(true, ':', 2, DecimalMark.COMMA);
         db.importFile(
                 db.write("f.txt", "\"odd\" title\n_id:n\na:1.200\n"),
-                new ImportOptions(collection, ImportOptions.Conflict.FAIL, null, csv, JsonOptions.DETECT));
+                new ImportOptions(collection, null, ImportOptions.Conflict.FAIL, null, csv, JsonOptions.DETECT));
         Path wrapped = db.write("f.json", decode("{'users':{'b':{'n':{'$oid':'1'}}},'data':[{}]}"));
         assertThatThrownBy(() -> db.importFile(wrapped, records("user"))).hasMessageContaining("no records at user");
         db.importFile(wrapped, records("users.*"));
@@ -267,7 +272,62 @@ class ImportTest {
 
     private ImportOptions records(String path) {
         return new ImportOptions(
-                collection, ImportOptions.Conflict.FAIL, null, CsvOptions.DETECT, new JsonOptions(path, true));
+                collection, null, ImportOptions.Conflict.FAIL, null, CsvOptions.DETECT, new JsonOptions(path, true));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '§', textBlock = """
+            f.csv   ¦ sku,n~a,1                   ¦ {'_id':'a','n':1,'sku':'a'} ¦
+            f.csv   ¦ sku~7                       ¦ {'_id':7,'sku':7} ¦
+            f.csv   ¦ sku~1.10                    ¦ {'_id':'1.10','sku':'1.10'} ¦
+            f.csv   ¦ _id,sku~x,a                 ¦ {'_id':'a','sku':'a'} ¦ line 2: --id replaces the _id
+            f.jsonl ¦ {'sku':{'a':1},'Id':2}      ¦ {'Id':2,'_id':{'a':1},'sku':{'a':1}} ¦
+            """)
+    void the_id_can_come_from_a_field(String name, String content, String documents, @Nullable String warning)
+            throws IOException {
+        db.importFile(db.write(name, decode(content)), idFromSku(name));
+        assertThat(stored()).isEqualTo(documents);
+        assertWarning(warning);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '§', textBlock = """
+            f.csv   ¦ SKU,n~a,1                   ¦ f.csv, line 2: --id names 'sku', which has no value here; the fields are SKU, n.
+            f.csv   ¦ sku,n~a,1~,2                ¦ f.csv, line 3: --id names 'sku', which has no value here
+            f.csv   ¦ sku~a~b~a                   ¦ f.csv, line 4: the id 'a' is in line 2 already
+            f.jsonl ¦ {'sku':1}~{'sku':null}      ¦ f.jsonl, line 2: --id names 'sku', which has no value here. Nothing
+            f.jsonl ¦ {'sku':1.5}                 ¦ f.jsonl, line 1: the _id 1.5 is invalid
+            f.ibid  ¦ {}                          ¦ --id is for JSON and CSV
+            """)
+    void the_field_of_the_ids_must_identify_each_document(String name, String content, String message)
+            throws IOException {
+        assertRefused(db.write(name, decode(content)), idFromSku(name), decode(message));
+    }
+
+    private ImportOptions idFromSku(String name) {
+        return new ImportOptions(
+                collection,
+                "sku",
+                ImportOptions.Conflict.FAIL,
+                null,
+                options(name).csv(),
+                JsonOptions.DETECT);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '¦', quoteCharacter = '§', textBlock = """
+            name;score;price~a;7;2,5~b;11;n/a  ¦ f.csv: the numbers in the columns score, price are imported as text; --types reads them as numbers
+            name,late~a,~b,~c,3                ¦ f.csv: the numbers in the column late are imported as text; --types reads them as numbers
+            title,zip,n~1984,01067,'7'~Emma,10115,'8'~Ulysses,10117,'9' ¦
+            Id,SKU~a,b~c,d                     ¦ f.csv, line 2: 'Id' is not _id, so ids will be generated; --id 'Id' takes them from it
+            Order ID,customer_id~a,b           ¦ f.csv, line 2: 'Order ID' is not _id, so ids will be generated; --id 'Order ID' takes them from it
+            customer_id,valid~a,b              ¦
+            _id,id~a,b                         ¦
+            """)
+    void one_line_names_what_the_defaults_leave_unused(String content, @Nullable String warning) throws IOException {
+        db.importer(db.write("f.csv", decode(content)), ImportOptions.into("orders"))
+                .dryRun();
+        assertThat(db.warnings()).isEqualTo(warning == null ? "" : "warning: " + decode(warning) + "\n");
     }
 
     @Test

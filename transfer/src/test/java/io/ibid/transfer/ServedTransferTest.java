@@ -78,6 +78,17 @@ class ServedTransferTest {
     }
 
     @Test
+    void the_response_names_unused_ids_and_numbers_and_parameters_use_them() throws Exception {
+        String table = "sku,score\na,11\n";
+        assertThat(send("import?collection=stock&dry-run", table))
+                .contains("the column score are imported as text; --types", "--id \\\"sku\\\"");
+        assertThat(send("import?collection=stock&id=sku&types", table))
+                .startsWith("200")
+                .doesNotContain("--");
+        assertThat(send("export?collection=stock", "")).isEqualTo("200 {\"_id\":\"a\",\"score\":11,\"sku\":\"a\"}\n");
+    }
+
+    @Test
     void an_archive_carries_types_and_attachments_to_another_database() throws Exception {
         String token = send("attachments/upload", "hello").substring(4).replace("}", ",\"metadata\":{}}");
         send("import?collection=kept", "{\"_id\":1,\"file\":" + token + "}");

@@ -86,6 +86,7 @@ final class TestDatabase implements AutoCloseable {
     static ImportOptions typed(String collection) {
         return new ImportOptions(
                 collection,
+                null,
                 ImportOptions.Conflict.FAIL,
                 null,
                 new CsvOptions(true, null, null, null),

@@ -69,6 +69,21 @@ class ConsoleFilesTest {
     }
 
     @Test
+    void an_import_takes_its_ids_from_a_column() throws IOException {
+        browser.open(site.createDatabase("stock"), "/data");
+        browser.press("Import a file");
+
+        chooseFile(Files.writeString(folder.resolve("stock.csv"), "sku,count\na1,2\nb2,3\n"));
+        browser.awaitText("so ids will be generated");
+        browser.fill("Take each id from the column or field --id", "sku");
+        browser.awaitText("ids from sku");
+        browser.press("Import");
+        browser.awaitText("imported 2 documents into stock");
+        data.submit("Done");
+        data.awaitIds("a1", "b2");
+    }
+
+    @Test
     void a_table_is_previewed_imported_and_exported() throws IOException {
         browser.open(site.createDatabase("no-collections"), "/data");
         browser.press("Import a file");

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "  ./ibid import cars.json --collection cars --data ./phone",
             "  ./ibid import backup.ibid --data ./phone",
             "  ./ibid import cars.csv --types --collection cars --dry-run",
-            "  ./ibid import cars.csv --types --collection cars --data ./phone",
+            "  ./ibid import cars.csv --types --id vin --collection cars --data ./phone",
             "  ./ibid import cars.jsonl --collection cars --on-conflict update --url http://127.0.0.1:4080 --api-key"
                     + " KEY"
         })

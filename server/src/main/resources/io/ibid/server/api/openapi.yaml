@@ -117,6 +117,7 @@ paths:
         - {name: decimal, in: query, description: 'CSV: the decimal mark.', schema: {type: string, enum: [point, comma]}}
         - {name: records, in: query, description: 'JSON: the path of the records.', schema: {type: string}}
         - {name: keep-wrappers, in: query, description: 'JSON: leave the wrappers of MongoDB as objects.', schema: {type: boolean}}
+        - {name: id, in: query, description: 'The column or field whose value becomes the `_id`.', schema: {type: string}}
       requestBody:
         required: true
         content:

@@ -20,6 +20,8 @@ final class ColumnType {
 
     private final String name;
     private final char separator;
+    private final boolean isId;
+    private long cells;
     private long numbers;
     private long pointVotes;
     private long commaVotes;
@@ -35,9 +37,10 @@ final class ColumnType {
 
     private record Example(long line, String cell) {}
 
-    ColumnType(String name, char separator) {
+    ColumnType(String name, char separator, boolean isId) {
         this.name = name;
         this.separator = separator;
+        this.isId = isId;
     }
 
     /** Quotes mark a text, unless the cell could not do without them. */
@@ -47,6 +50,7 @@ final class ColumnType {
     }
 
     void observe(long line, CsvRow.Cell cell) {
+        cells++;
         String content = cell.text();
         Value withPoint = DecimalMark.POINT.parse(content);
         boolean hasMark = content.indexOf('.') >= 0 || content.indexOf(',') >= 0;
@@ -68,7 +72,7 @@ final class ColumnType {
                     && !CellText.quoteLongIntegers(content).equals(content)) {
                 jsonWithLongInteger = first(jsonWithLongInteger, line, content);
             }
-        } else if (name.equals("_id") && (hasMark || withPoint instanceof Value.Float)) { // an id cannot be a float
+        } else if (isId && (hasMark || withPoint instanceof Value.Float)) { // an id cannot be a float
             code = first(code, line, content);
         } else if (withPoint == null && IP_ADDRESS.matcher(content).matches()) {
             code = first(code, line, content);
@@ -93,6 +97,15 @@ final class ColumnType {
 
     private static Example first(@Nullable Example known, long line, String cell) {
         return known == null ? new Example(line, cell) : known;
+    }
+
+    /** Whether {@code --types} would read at least half of the observed cells as numbers. */
+    boolean holdsNumbers() {
+        return code == null && numbers > 0 && 2 * numbers >= cells;
+    }
+
+    String name() {
+        return name;
     }
 
     /** The mark that the numbers of these columns prove; null when they prove none, or both. */

@@ -24,16 +24,24 @@ public final class CsvSource implements EntrySource {
     private final CsvHeader header;
     private final List<ColumnType> columns;
 
-    /** With {@link CsvOptions#types}, reads the whole file to find the type of each column. */
-    public CsvSource(InputFile file, String collection, CsvOptions options, Warnings warnings) {
+    /** Whether the next read must observe the cells, to warn of numbers that stay text. */
+    private boolean looksForNumbers;
+
+    /**
+     * With {@link CsvOptions#types}, reads the whole file to find the type of each column.
+     *
+     * @param idColumn the column of the ids, which cannot be floats
+     */
+    public CsvSource(InputFile file, String collection, CsvOptions options, String idColumn, Warnings warnings) {
         this.file = file;
         this.collection = collection;
         this.warnings = warnings;
         this.dialect = CsvDialect.detect(file, options, warnings);
         this.header = readHeader();
         this.columns = header.names().stream()
-                .map(name -> new ColumnType(name, dialect.separator()))
+                .map(name -> new ColumnType(name, dialect.separator(), name.equals(idColumn)))
                 .toList();
+        this.looksForNumbers = !options.types();
         if (options.types()) {
             findTypes(options.decimal());
         }
@@ -54,15 +62,17 @@ public final class CsvSource implements EntrySource {
     }
 
     private void findTypes(@Nullable DecimalMark given) {
-        forEachRow(row -> {
-            for (int i = 0; i < row.usedWidth(); i++) {
-                if (!row.cells().get(i).isEmpty()) {
-                    columns.get(i).observe(row.line(), row.cells().get(i));
-                }
-            }
-        });
+        forEachRow(this::observe);
         DecimalMark ofTable = ColumnType.provenMark(columns);
         columns.forEach(column -> column.decide(given, ofTable, file, warnings));
+    }
+
+    private void observe(CsvRow row) {
+        for (int i = 0; i < row.usedWidth(); i++) {
+            if (!row.cells().get(i).isEmpty()) {
+                columns.get(i).observe(row.line(), row.cells().get(i));
+            }
+        }
     }
 
     /** Returns the last row below the header, if there is one. */
@@ -87,11 +97,31 @@ public final class CsvSource implements EntrySource {
 
     @Override
     public void read(Consumer<Entry> consumer) {
-        CsvRow last = forEachRow(row -> consumer.accept(
-                new Entry.Document(row.line(), collection, TypedDocument.plain(document(row)), row.bytes())));
+        CsvRow last = forEachRow(row -> {
+            if (looksForNumbers) {
+                observe(row);
+            }
+            consumer.accept(
+                    new Entry.Document(row.line(), collection, TypedDocument.plain(document(row)), row.bytes()));
+        });
+        if (looksForNumbers) {
+            looksForNumbers = false;
+            warnOfNumbers();
+        }
         if (last != null && TOTAL.matcher(last.firstText()).matches()) {
             warnings.add(
                     file.at(last.line(), "the last row looks like a row of totals, and is imported like the others"));
+        }
+    }
+
+    private void warnOfNumbers() {
+        List<String> names = columns.stream()
+                .filter(ColumnType::holdsNumbers)
+                .map(ColumnType::name)
+                .toList();
+        if (!names.isEmpty()) {
+            warnings.add(file.name() + ": the numbers in the " + (names.size() == 1 ? "column " : "columns ")
+                    + Warnings.names(names) + " are imported as text; --types reads them as numbers");
         }
     }
 

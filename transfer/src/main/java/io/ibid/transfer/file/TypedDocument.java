@@ -152,6 +152,15 @@ public record TypedDocument(Value.Struct fields, List<TypedPath> types) {
         return others.build();
     }
 
+    /** The fields with this {@code _id}, in place of any that they have. */
+    public static Value.Struct withId(Value.Struct fields, Value id) {
+        Value.Struct.Builder document = Value.Struct.builder(fields.size() + 1);
+        for (int i = 0; i < fields.size(); i++) {
+            document.put(fields.name(i), fields.value(i));
+        }
+        return document.put("_id", id).build();
+    }
+
     /** The types in the form that {@link #of} takes. */
     public Value fieldTypes() {
         return new Value.Array(types.stream()

@@ -5,6 +5,7 @@ import static io.ibid.core.threshold.TransferThreshold.TRANSFER_LISTED_WARNINGS;
 import io.ibid.transfer.message.Count;
 import io.ibid.transfer.message.Printable;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -53,6 +54,11 @@ public final class Warnings {
     /** A value in quotes, shortened to the length that a message can take. */
     public static String quote(String text) {
         return '"' + shorten(text, 60) + '"';
+    }
+
+    /** Names with commas between them, shortened to the length that a message can take. */
+    public static String names(List<String> names) {
+        return shorten(String.join(", ", names), 300);
     }
 
     /** At most so many characters of a text, with an ellipsis when there are more. */

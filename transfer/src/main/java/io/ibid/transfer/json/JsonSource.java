@@ -122,7 +122,8 @@ public final class JsonSource implements EntrySource {
             if (!(record instanceof Value.Struct fields)) {
                 throw file.failure(line, "a document must be a JSON object, but here is " + kind(record));
             }
-            Value.Struct document = id == null || fields.indexOf("_id") >= 0 ? fields : withId(fields, id);
+            Value.Struct document =
+                    id == null || fields.indexOf("_id") >= 0 ? fields : TypedDocument.withId(fields, Value.of(id));
             documents++;
             consumer.accept(new Entry.Document(line, collection, TypedDocument.plain(document), tokens.recordBytes()));
         }
@@ -136,14 +137,6 @@ public final class JsonSource implements EntrySource {
         Value.Struct.Builder document = Value.Struct.builder(columns.size());
         for (int i = 0; i < columns.size(); i++) {
             document.put(columns.get(i), cells.elements().get(i));
-        }
-        return document.build();
-    }
-
-    private static Value.Struct withId(Value.Struct fields, String id) {
-        Value.Struct.Builder document = Value.Struct.builder(fields.size() + 1).put("_id", Value.of(id));
-        for (int i = 0; i < fields.size(); i++) {
-            document.put(fields.name(i), fields.value(i));
         }
         return document.build();
     }
