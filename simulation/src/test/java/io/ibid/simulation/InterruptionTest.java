@@ -263,6 +263,34 @@ class InterruptionTest extends SessionFixture {
         boatsComeLast();
     }
 
+    @Test
+    void nor_does_a_collection_whose_scope_opens_while_the_complete_one_is_reset() {
+        lab = Lab.slow(100_000);
+        strangers();
+        lab.subscribe(device, BIKES);
+        scope(SyncScope.LOCAL_PEER_ONLY);
+        dial();
+        lab.run(10_000);
+        Lab.process(device).database().sync().disconnect(server.address());
+        lab.run(1_000);
+        putManyBikes();
+        put(server, "cars", "later");
+        scope(SyncScope.ALL_PEERS);
+        server.guard(Permissions.parse("""
+                {"read": {"queriesByCollection": {"bikes": ["_id != 'secret'"], "cars": ["true"]}}}
+                """));
+        lab.commits.clear();
+
+        dial();
+        lab.run(30_000);
+
+        assertThat(lab.commits)
+                .filteredOn(line -> line.startsWith("peer-1 unit"))
+                .first()
+                .asString()
+                .contains("cars/later", "bikes/b499");
+    }
+
     private void boatsComeAfterBikes() {
         dial();
         await(server, Message.Chunk.class::isInstance);

@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
+import io.ibid.core.settings.SyncScope;
+import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -14,6 +17,8 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -81,6 +86,39 @@ class SetAsideTest extends DegradationFixture {
         restartServer();
         assertThat(Lab.knows(server, "cars", "secret")).isTrue();
         assertNothingIsSetAside();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_refused_change_arrives_although_its_scope_was_closed_when_the_server_lost_power(boolean isAcknowledged) {
+        refuseSecret();
+        lab.run(120_000);
+        server.guard(Permissions.ALL);
+        server.die(false);
+        SyncEngine sync = Lab.process(device).database().sync();
+        sync.restrictTo(new SyncScopes(new TreeMap<>(Map.of("cars", SyncScope.SMALL_PEERS_ONLY))));
+        lab.start(server, List.of());
+        lab.sent.clear();
+        Class<?> awaited = isAcknowledged ? Message.Ack.class : Message.ResumeOk.class;
+        for (int i = 0; i < 100_000 && !hasSent(isAcknowledged ? server : device, awaited); i++) {
+            lab.time.runUntil(lab.time.nowUs() + 100);
+        }
+        assertThat(hasSent(isAcknowledged ? server : device, awaited)).isTrue();
+        server.die(true);
+        lab.run(1_000);
+
+        sync.restrictTo(new SyncScopes(new TreeMap<>()));
+        lab.start(server, List.of());
+        lab.run(30_000);
+
+        assertThat(Lab.knows(server, "cars", "secret")).isTrue();
+        assertNothingIsSetAside();
+    }
+
+    private boolean hasSent(SimulatedPeer peer, Class<?> type) {
+        return lab.sent.stream()
+                .filter(frame -> frame.from().equals(peer.address()))
+                .anyMatch(frame -> frame.messages().stream().anyMatch(type::isInstance));
     }
 
     @Test

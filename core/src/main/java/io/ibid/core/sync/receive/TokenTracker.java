@@ -227,6 +227,17 @@ final class TokenTracker {
                         partial);
     }
 
+    /**
+     * Whether the token is the first to say that a sync scope withholds a collection. It must be durable before the ACK, on which the sender
+     * drops its repairs and refusals of that collection.
+     */
+    boolean closesScope(ResumeToken token) {
+        return token.tags().entrySet().stream()
+                .anyMatch(tag -> tag.getValue() == ResumeToken.TAG_OUT_OF_SCOPE
+                        && (current == null
+                                || !tag.getValue().equals(current.tags().get(tag.getKey()))));
+    }
+
     /** Advances to a token that was written with its changes. */
     void advanceSaved(ResumeToken token) {
         setCurrent(token);

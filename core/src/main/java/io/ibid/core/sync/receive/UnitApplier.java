@@ -4,6 +4,9 @@ import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Need;
+import io.ibid.core.store.change.Proposal;
+import io.ibid.core.store.decision.Decision;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
@@ -149,7 +152,8 @@ final class UnitApplier {
                 evictions.firstUnconfirmed(cut.forgetSeen()),
                 queries.wantedAt(cut.revision(), lanes.backfillQueries()));
         List<Segment> segments = lanes.unit();
-        if (segments.isEmpty()) {
+        boolean mustSaveToken = tokens.closesScope(token);
+        if (segments.isEmpty() && !mustSaveToken) {
             // All earlier units are durable, and this one adds nothing.
             phase = phase.transitionTo(Phase.DURABLE, this);
             tokens.advanceUnsaved(token);
@@ -158,7 +162,16 @@ final class UnitApplier {
         }
         phase = phase.transitionTo(Phase.COMMITTING, this);
         StagedUnit unit = writer.prepare(segments, cut.forgetSeen(), token);
-        writer.submit(unit, head -> tokens.isValidFor(head) ? unit.decide(head) : Change.NOTHING, decided -> {
+        Decision decision = head -> {
+            if (!tokens.isValidFor(head)) {
+                return Change.NOTHING;
+            }
+            Proposal outcome = unit.decide(head);
+            return mustSaveToken && outcome.equals(Change.NOTHING)
+                    ? head.beside(List.of(SidePut.token(context.sender(), token.encode())))
+                    : outcome;
+        };
+        writer.submit(unit, decision, decided -> {
             phase = phase.transitionTo(phaseAfter(decided), this);
             if (context.session().isEnded()) {
                 lanes.discardUnit();

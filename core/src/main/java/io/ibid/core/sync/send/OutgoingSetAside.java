@@ -186,7 +186,7 @@ final class OutgoingSetAside {
 
     // ---- clearing
 
-    /** Called for every entry that is written to a lane. */
+    /** Called for every entry that is written to a lane, or that a sync scope withholds from it. */
     void onSent(DocumentKey key, int lane) {
         if (list().contains(key)) {
             inFlight.put(key, lane);
@@ -215,8 +215,12 @@ final class OutgoingSetAside {
         }
     }
 
-    /** Clears a document that will not be sent: it is gone here, or the remote peer may not receive it. */
-    void clearSoon(DocumentKey key) {
+    /** Whether a listed document waits for the CUT of the live lane. */
+    boolean awaitsCut() {
+        return inFlight.containsValue(0);
+    }
+
+    private void clearSoon(DocumentKey key) {
         if (list().contains(key)) {
             // Each update copies the list, so the documents of one step are cleared together.
             if (toClear.isEmpty()) {

@@ -333,6 +333,7 @@ final class SendPump {
         return unit.hasContent(live.sequence())
                 || !live.isFlushed()
                 || context.repairs().isWaitingForAck()
+                || context.setAside().awaitsCut()
                 || (context.evictions().awaitsCut() && context.remote().resumesTransfers())
                 || (context.staging().awaitsCut() && !lanes.hasBackfill());
     }

@@ -119,7 +119,7 @@ final class SendStream {
         if (checkAccess(key) || (isRepair && context.isAblated(Ablation.Switch.ECHOLEAK))) {
             handOver(record, base, isLazy && delivery == Delivery.DIGEST_IF_LAZY);
         } else {
-            context.setAside().clearSoon(key);
+            context.setAside().onSent(key, number); // the CUT tells that it is withheld, and its ACK clears it
         }
     }
 
@@ -235,7 +235,7 @@ final class SendStream {
         if (context.mayShare(key)) {
             context.setAside().clearIfGone(key);
         } else {
-            context.setAside().clearSoon(key);
+            context.setAside().onSent(key, number);
         }
         if (isLive()) {
             context.repairs().markSent(key);

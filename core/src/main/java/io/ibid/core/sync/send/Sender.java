@@ -175,9 +175,10 @@ public final class Sender {
                 openLane(lanes.live(), snapshot);
             }
             if (reopened != null) {
+                // One lane, so that the reopened collection does not arrive before what it depends on.
+                reopened.subscriptions().addAll(subscriptions.withoutLane());
                 openLane(reopened, snapshot);
-            }
-            if (!repeatsCompleteQuery(resume)) {
+            } else if (!repeatsCompleteQuery(resume)) {
                 resumeBackfills(resume.backfills(), snapshot);
             }
             if (!subscriptions.withoutLane().isEmpty()) {
