@@ -1,12 +1,12 @@
 package io.ibid.simulation;
 
 import io.ibid.core.database.Database;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.replication.LogRecord;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.Finding;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.ReplicationThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
@@ -16,6 +16,7 @@ import io.ibid.simulation.failover.SimulatedLog;
 import io.ibid.simulation.failover.SimulatedServer;
 import io.ibid.simulation.failover.Surroundings;
 import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
@@ -76,21 +77,20 @@ public final class FailoverRun {
     private final FailoverFaults faults;
     private final Database device;
 
-    private FailoverRun(long seed, Ablation ablation, Consumer<String> listener) {
+    private FailoverRun(long seed, Consumer<String> listener) {
         this.random = new SplittableRandom(seed);
         this.trace = new Trace(time, listener);
         this.log = new SimulatedLog(time, random.split());
         SimulatedNetwork network = new SimulatedNetwork(time, random.split(), 5_000, 1L << 40);
         long batchBytes = random.nextBoolean() ? random.nextLong(1_000, 10_000) : Long.MAX_VALUE;
-        Surroundings run = new Surroundings(time, random.split(), log, network, ablation, batchBytes, this::note);
+        Surroundings run = new Surroundings(time, random.split(), log, network, batchBytes, this::note);
         this.servers = IntStream.range(0, SERVERS)
                 .mapToObj(number -> new SimulatedServer(run, "server-" + number))
                 .toList();
         this.clients = new Clients(run, servers);
         this.faults = new FailoverFaults(run, servers);
         Machine machine = Machine.quick(8 << 20, 1 << 20, 256 << 20);
-        this.device = new SimulatedPeer(
-                        time, network, machine, ablation, random.split(), 0, false, SimulatedPeer.DATABASE)
+        this.device = new SimulatedPeer(time, network, machine, random.split(), 0, false, SimulatedPeer.DATABASE)
                 .start(List.of(Surroundings.ADDRESS), Clients.queries())
                 .database();
     }
@@ -103,8 +103,9 @@ public final class FailoverRun {
     public static Report run(long seed, Ablation ablation, ThresholdCoverage coverage, Consumer<String> listener) {
         Tuning tuning = (seed % 2 == 0 ? Tuning.production() : Tuning.tiny(seed))
                 .with(ReplicationThreshold.LOG_FRAGMENT_BYTES, 100 + Math.floorMod(seed * 131, 900))
+                .with(ablation)
                 .recordingTo(coverage);
-        return RunTuning.run(tuning, () -> new FailoverRun(seed, ablation, listener).play(seed));
+        return RunTuning.run(tuning, () -> new FailoverRun(seed, listener).play(seed));
     }
 
     private Report play(long seed) {

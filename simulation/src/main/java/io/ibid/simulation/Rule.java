@@ -1,6 +1,6 @@
 package io.ibid.simulation;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -99,7 +99,7 @@ public enum Rule {
 
     /** The switch that leaves it out. */
     public Ablation ablation() {
-        return Ablation.of(Ablation.Switch.valueOf(name()));
+        return Ablation.valueOf(name());
     }
 
     /** All rules in lines of invariants and names. */

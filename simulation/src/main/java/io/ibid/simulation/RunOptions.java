@@ -1,6 +1,6 @@
 package io.ibid.simulation;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.scenario.RunPlan;
@@ -10,7 +10,7 @@ import java.util.SplittableRandom;
  * What is chosen for a run; its seed says all the rest. Immutable.
  *
  * @param peers how many; 0: as many as the seed says
- * @param ablation rules to leave out
+ * @param ablation the rule to leave out
  * @param isStormy whether faults are aimed at the moments in which peers are in the middle of something
  * @param thresholds which runs get tiny thresholds
  * @param shopPercent of the storms have logins and attachments

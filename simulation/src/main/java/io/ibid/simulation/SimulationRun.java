@@ -17,6 +17,7 @@ import io.ibid.simulation.fault.Storm;
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.Release;
+import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.SimulatedNetwork.Connection;
@@ -164,8 +165,8 @@ public final class SimulationRun implements Cluster {
         this.indexes = new IndexChanges(plan.seed(), plan.traffic().collections());
         for (int i = 0; i < plan.peers(); i++) {
             boolean isServer = plan.population().servers().get(i);
-            SimulatedPeer peer = new SimulatedPeer(
-                    time, network, machine, plan.ablation(), random.split(), i, isServer, SimulatedPeer.DATABASE);
+            SimulatedPeer peer =
+                    new SimulatedPeer(time, network, machine, random.split(), i, isServer, SimulatedPeer.DATABASE);
             peer.release = plan.release(i);
             if (plan.schedule() == null) {
                 peer.interceptor = () -> new AntiEntropyFilter(oracle, peer);
@@ -224,7 +225,7 @@ public final class SimulationRun implements Cluster {
 
     /** Runs a run of somebody's own plan. */
     static Report run(RunPlan plan) {
-        return RunTuning.run(plan.tuning(), () -> new SimulationRun(plan, line -> {}).run());
+        return runTuned(plan, line -> {});
     }
 
     /** Likewise, for people to look at. */
@@ -233,7 +234,12 @@ public final class SimulationRun implements Cluster {
         if (plan.tuning() != null) {
             trace.accept("# thresholds: " + plan.tuning());
         }
-        return RunTuning.run(plan.tuning(), () -> new SimulationRun(plan, trace).run());
+        return runTuned(plan, trace);
+    }
+
+    private static Report runTuned(RunPlan plan, Consumer<String> trace) {
+        return RunTuning.run(
+                plan.tuning(), () -> RunTuning.run(plan.ablation(), () -> new SimulationRun(plan, trace).run()));
     }
 
     /** In storms and where backfills are shown as they come, some peers come later and have much to backfill. */
@@ -259,7 +265,7 @@ public final class SimulationRun implements Cluster {
             if (schedule == null) {
                 beBusy(plan.traffic());
             } else {
-                schedule.play(new Stage(this, plan.ablation(), oracle, random.split()));
+                schedule.play(new Stage(this, oracle, random.split()));
             }
             calm();
             if (shop != null) {

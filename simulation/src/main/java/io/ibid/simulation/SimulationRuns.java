@@ -1,6 +1,6 @@
 package io.ibid.simulation;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.kernel.Histories;
 import io.ibid.simulation.oracle.MessageLog;
 import io.ibid.simulation.scenario.Bias;
@@ -70,9 +70,9 @@ public final class SimulationRuns {
      */
     public static void scenarios(long seed, Consumer<SimulationRun.Report> each) {
         List<RunPlan> plans = new ArrayList<>(ResetScenarios.plans(seed));
-        Arrays.stream(Ablation.Switch.values())
+        Arrays.stream(Ablation.values())
                 .filter(rule -> Scenarios.of(rule) != null)
-                .forEach(rule -> plans.add(Bias.plan(seed, 0, Ablation.of(rule), Ablation.NONE)));
+                .forEach(rule -> plans.add(Bias.plan(seed, 0, rule, Ablation.NONE)));
         inOrder(0, plans.size() - 1, scenario -> SimulationRun.run(plans.get((int) scenario)), report -> {
             each.accept(report);
             return report.violation() == null;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
 import io.ibid.simulation.scenario.Scenarios;

@@ -2,10 +2,11 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
@@ -160,12 +161,14 @@ class BackfillTest extends SessionFixture {
     /** The sender has passed a document that a scope kept back then. */
     @Test
     void a_scope_that_opens_while_a_backfill_is_broken_off_keeps_nothing_back() {
-        assertThat(hasBoat(Ablation.NONE)).isTrue();
-        assertThat(hasBoat(Ablation.of(Ablation.Switch.TAGCUT))).isFalse();
+        assertThat(hasBoat()).isTrue();
+        try (Tuning.Scope broken = Ablation.TAGCUT.install()) {
+            assertThat(hasBoat()).isFalse();
+        }
     }
 
-    private boolean hasBoat(Ablation ablation) {
-        lab = Lab.slow(1_000_000, ablation);
+    private boolean hasBoat() {
+        lab = Lab.slow(1_000_000);
         serverWithBikes();
         scope(SyncScope.BIG_PEER_ONLY);
         lab.start(device, List.of(server), BIKES, BOATS);
@@ -186,8 +189,10 @@ class BackfillTest extends SessionFixture {
     /** A document entered the query while nobody looked, so the sender thought wrongly that its old fields were known. */
     @Test
     void what_had_to_come_again_is_asked_for_in_the_next_session() {
-        assertThat(hasPainted(Ablation.NONE)).isTrue();
-        assertThat(hasPainted(Ablation.of(Ablation.Switch.NEEDLOST))).isFalse();
+        assertThat(hasPainted()).isTrue();
+        try (Tuning.Scope broken = Ablation.NEEDLOST.install()) {
+            assertThat(hasPainted()).isFalse();
+        }
     }
 
     /** What the sender sent between the question and its answer builds on what did not fit. */
@@ -254,8 +259,8 @@ class BackfillTest extends SessionFixture {
         return has(device, "cars", "a", "km") && has(device, "cars", "b" + (count - 1), "km");
     }
 
-    private boolean hasPainted(Ablation ablation) {
-        lab = new Lab(ablation);
+    private boolean hasPainted() {
+        lab = new Lab();
         server = lab.peer(true);
         device = lab.peer(false);
         lab.start(server, List.of());

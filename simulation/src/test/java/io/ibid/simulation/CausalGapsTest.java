@@ -2,7 +2,7 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.SimulatedPeer;

@@ -7,7 +7,6 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.EntryBounds;
@@ -190,8 +189,7 @@ class DocumentBoundsTest extends SessionFixture {
     private static Delta written(int actors, int dots) {
         Document document = new Document();
         for (int i = 0; i < dots; i++) {
-            document.edit(new Dot(i + 1, new Actor(1, i % actors)), Ablation.NONE)
-                    .set(Path.of("f" + i), Value.of(i));
+            document.edit(new Dot(i + 1, new Actor(1, i % actors))).set(Path.of("f" + i), Value.of(i));
         }
         return document.extract(Known.NOTHING);
     }

@@ -2,11 +2,12 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
 import java.util.List;
@@ -104,11 +105,12 @@ class HeldTest extends SessionFixture {
     /** What the run is like without the rule. */
     @Test
     void without_the_question_the_old_version_stays_for_ever() {
-        lab = new Lab(Ablation.of(Ablation.Switch.NOHELD));
-        deviceAway();
-        paint(server, lab, "c", "red");
-        deviceBack();
-        assertThat(color("c")).isEqualTo("blue");
+        try (Tuning.Scope broken = Ablation.NOHELD.install()) {
+            deviceAway();
+            paint(server, lab, "c", "red");
+            deviceBack();
+            assertThat(color("c")).isEqualTo("blue");
+        }
     }
 
     @Test

@@ -3,7 +3,6 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.database.Database;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Target;
@@ -41,7 +40,6 @@ final class Lab {
     final List<Sent> sent = new ArrayList<>();
     final List<String> commits = new ArrayList<>();
     private final Machine machine;
-    private final Ablation ablation;
     private final SplittableRandom random = new SplittableRandom(1);
 
     /** Then PINGs are not on record: there are millions. */
@@ -55,55 +53,41 @@ final class Lab {
     }
 
     Lab() {
-        this(Ablation.NONE);
-    }
-
-    Lab(Ablation ablation) {
-        this(ablation, Machine.quick(8 << 20, 1 << 20, 256 << 20), 500);
+        this(Machine.quick(8 << 20, 1 << 20, 256 << 20), 500);
     }
 
     Lab(long stagedBytesInMemoryMax, long creditBytes, long unitBytesMax) {
-        this(Ablation.NONE, Machine.quick(stagedBytesInMemoryMax, creditBytes, unitBytesMax), 500);
+        this(Machine.quick(stagedBytesInMemoryMax, creditBytes, unitBytesMax), 500);
     }
 
     /** With links that carry only so much. */
     static Lab slow(long bytesPerSecond) {
-        return slow(bytesPerSecond, Ablation.NONE);
+        return new Lab(Machine.quick(8 << 20, 1 << 20, 256 << 20).slow(bytesPerSecond), 500);
     }
 
     /** Likewise, and a session stages only so much in memory. */
     static Lab slow(long bytesPerSecond, long stagedBytesInMemoryMax) {
-        return new Lab(
-                Ablation.NONE,
-                Machine.quick(stagedBytesInMemoryMax, 1 << 20, 256 << 20).slow(bytesPerSecond),
-                500);
-    }
-
-    static Lab slow(long bytesPerSecond, Ablation ablation) {
-        return new Lab(ablation, Machine.quick(8 << 20, 1 << 20, 256 << 20).slow(bytesPerSecond), 500);
+        return new Lab(Machine.quick(stagedBytesInMemoryMax, 1 << 20, 256 << 20).slow(bytesPerSecond), 500);
     }
 
     /** With frames that are in flight for some tens of milliseconds, and now and then for up to half a second. */
     static Lab distant() {
-        return new Lab(Ablation.NONE, Machine.quick(8 << 20, 1 << 20, 256 << 20), 500_000);
+        return new Lab(Machine.quick(8 << 20, 1 << 20, 256 << 20), 500_000);
     }
 
     /** Likewise, and first backfills are shown as they come. */
     static Lab showing(long bytesPerSecond) {
         return new Lab(
-                Ablation.NONE,
-                Machine.quick(8 << 20, 1 << 20, 256 << 20).slow(bytesPerSecond).showing(),
-                500);
+                Machine.quick(8 << 20, 1 << 20, 256 << 20).slow(bytesPerSecond).showing(), 500);
     }
 
     /** With disks so slow that thousands of commits share a sync. */
     static Lab crowded() {
         Machine machine = new Machine(1, 1, 500_000, 1L << 40, 0, 16 << 10, 1 << 20, 8 << 20, 256 << 20, false);
-        return new Lab(Ablation.NONE, machine, 500);
+        return new Lab(machine, 500);
     }
 
-    private Lab(Ablation ablation, Machine machine, long latencyUsMax) {
-        this.ablation = ablation;
+    private Lab(Machine machine, long latencyUsMax) {
         this.machine = machine;
         network = new SimulatedNetwork(time, random.split(), latencyUsMax, machine.bytesPerSecond());
         recordFrames();
@@ -149,7 +133,7 @@ final class Lab {
 
     private SimulatedPeer peer(Machine machine, boolean isServer, String databaseId) {
         SimulatedPeer peer =
-                new SimulatedPeer(time, network, machine, ablation, random.split(), peers.size(), isServer, databaseId);
+                new SimulatedPeer(time, network, machine, random.split(), peers.size(), isServer, databaseId);
         peers.add(peer);
         return peer;
     }

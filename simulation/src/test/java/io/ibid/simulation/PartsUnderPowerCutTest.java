@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Target.Conflict;
@@ -111,12 +110,8 @@ class PartsUnderPowerCutTest {
                 return random.nextLong(bound);
             }
         };
-        Store store = Store.open(
-                storage,
-                new StoreIdentity("power", new byte[StoreIdentity.KEY_LENGTH]),
-                clock,
-                randomness,
-                Ablation.NONE);
+        Store store =
+                Store.open(storage, new StoreIdentity("power", new byte[StoreIdentity.KEY_LENGTH]), clock, randomness);
         store.limitBatches(BATCH_BYTES);
         return store;
     }

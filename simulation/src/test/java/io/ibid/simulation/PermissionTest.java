@@ -2,8 +2,8 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.scenario.Bias;

@@ -2,11 +2,12 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
+import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.Oracle;
@@ -226,12 +227,13 @@ class ReconcileTest extends SessionFixture {
     /** What the run is like without the rule. */
     @Test
     void numbers_alone_do_not_tell_sets_apart() {
-        lab = new Lab(Ablation.of(Ablation.Switch.RECONCOUNT));
-        twoCopies(20, CARS);
-        lab.start(friend, List.of(), CARS);
-        lab.write(friend, t -> Lab.set(t, "cars", "c", "color", "red"));
-        friend.die(false);
-        meet(CARS);
-        assertThat(Lab.field(device, "cars", "c", "color")).isEqualTo("blue");
+        try (Tuning.Scope broken = Ablation.RECONCOUNT.install()) {
+            twoCopies(20, CARS);
+            lab.start(friend, List.of(), CARS);
+            lab.write(friend, t -> Lab.set(t, "cars", "c", "color", "red"));
+            friend.die(false);
+            meet(CARS);
+            assertThat(Lab.field(device, "cars", "c", "color")).isEqualTo("blue");
+        }
     }
 }

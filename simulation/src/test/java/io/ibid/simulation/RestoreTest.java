@@ -2,10 +2,11 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
@@ -20,8 +21,8 @@ class RestoreTest {
     private SimulatedPeer one = lab.peer(false);
     private SimulatedPeer other = lab.peer(false);
 
-    private void begin(Ablation ablation) {
-        lab = new Lab(ablation);
+    private void begin() {
+        lab = new Lab();
         one = lab.peer(false);
         other = lab.peer(false);
         lab.start(one, List.of(), CARS);
@@ -51,7 +52,7 @@ class RestoreTest {
 
     @Test
     void a_restored_folder_is_another_store_from_its_first_write_on() {
-        begin(Ablation.NONE);
+        begin();
         StoreId before = storeId(one);
         restore(true);
         assertThat(storeId(one)).isNotEqualTo(before);
@@ -121,18 +122,20 @@ class RestoreTest {
 
     @Test
     void without_that_rule_what_others_have_seen_is_lost() {
-        begin(Ablation.of(Ablation.Switch.NOCOPY));
-        restore(true);
-        lab.write(one, t -> Lab.set(t, "cars", "both", "written", "after"));
-        lab.run(10_000);
-        assertThat(List.of(one, other))
-                .anyMatch(peer -> !Lab.field(peer, "cars", "both", "seen").equals("by others")
-                        || !Lab.field(peer, "cars", "both", "written").equals("after"));
+        try (Tuning.Scope broken = Ablation.NOCOPY.install()) {
+            begin();
+            restore(true);
+            lab.write(one, t -> Lab.set(t, "cars", "both", "written", "after"));
+            lab.run(10_000);
+            assertThat(List.of(one, other))
+                    .anyMatch(peer -> !Lab.field(peer, "cars", "both", "seen").equals("by others")
+                            || !Lab.field(peer, "cars", "both", "written").equals("after"));
+        }
     }
 
     @Test
     void a_restore_that_nobody_noticed_is_proved_by_the_first_remote_peer_that_has_seen_more() {
-        begin(Ablation.NONE);
+        begin();
         StoreId before = storeId(one);
         restore(false);
         assertThat(storeId(one)).isEqualTo(before);
@@ -151,7 +154,7 @@ class RestoreTest {
 
     @Test
     void a_remote_peer_that_has_seen_commits_beyond_the_newest_proves_it_too() {
-        begin(Ablation.NONE);
+        begin();
         StoreId before = storeId(one);
         restore(false);
         lab.run(10_000);
@@ -163,11 +166,13 @@ class RestoreTest {
 
     @Test
     void without_comparing_the_chain_writes_of_the_restored_device_are_dropped() {
-        begin(Ablation.of(Ablation.Switch.NOCHAIN));
-        restore(false);
-        lab.write(one, t -> Lab.insert(t, "cars", "new1", "color", "green"));
-        lab.write(one, t -> Lab.insert(t, "cars", "new2", "color", "green"));
-        lab.run(10_000);
-        assertThat(Lab.field(other, "cars", "new1", "color")).isEqualTo("nothing");
+        try (Tuning.Scope broken = Ablation.NOCHAIN.install()) {
+            begin();
+            restore(false);
+            lab.write(one, t -> Lab.insert(t, "cars", "new1", "color", "green"));
+            lab.write(one, t -> Lab.insert(t, "cars", "new2", "color", "green"));
+            lab.run(10_000);
+            assertThat(Lab.field(other, "cars", "new1", "color")).isEqualTo("nothing");
+        }
     }
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.kernel.Histories;
 import io.ibid.simulation.scenario.Bias;
 import java.util.Arrays;
@@ -35,7 +35,7 @@ class RuleTest {
                 .filter(rule -> rule == Rule.NOFLOOR
                         || rule == Rule.AMNESIA
                         || rule == Rule.LWWDROP
-                        || !Histories.rules().contains(Ablation.Switch.valueOf(rule.name())));
+                        || !Histories.rules().contains(rule.ablation()));
     }
 
     /** The same run with the rule must keep every promise: else it would be the run that is wrong, and not what is missing in it. */
@@ -73,8 +73,10 @@ class RuleTest {
 
     @Test
     void every_switch_is_a_rule_and_every_rule_has_a_switch() {
-        List<String> switches =
-                Arrays.stream(Ablation.Switch.values()).map(Enum::name).toList();
+        List<String> switches = Arrays.stream(Ablation.values())
+                .filter(ablation -> ablation != Ablation.NONE)
+                .map(Enum::name)
+                .toList();
         assertThat(Arrays.stream(Rule.values()).map(Enum::name)).containsExactlyInAnyOrderElementsOf(switches);
     }
 }

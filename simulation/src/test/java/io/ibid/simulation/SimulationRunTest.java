@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.fail;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -80,7 +80,7 @@ class SimulationRunTest {
     void a_run_that_goes_wrong_is_found_again_in_a_smaller_one() {
         for (long seed = 0; seed < 20; seed++) {
             SimulationRun.Report small =
-                    Shrinking.shrink(seed, new RunOptions(0, Ablation.of(Ablation.Switch.HALFUNIT), false), line -> {});
+                    Shrinking.shrink(seed, new RunOptions(0, Ablation.HALFUNIT, false), line -> {});
             if (small != null) {
                 assertThat(small.violation()).isNotNull();
                 assertThat(small.steps())

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.database.Database;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Row;
@@ -27,6 +26,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Modification;
@@ -82,7 +81,7 @@ class StoreUnderPowerCutTest {
                     return random.nextLong(bound);
                 }
             };
-            return Store.open(disk, new StoreIdentity("power", key), clock, randomness, Ablation.NONE);
+            return Store.open(disk, new StoreIdentity("power", key), clock, randomness);
         }
 
         /** A transaction over two collections, with a token; published and acknowledged only after a sync. */

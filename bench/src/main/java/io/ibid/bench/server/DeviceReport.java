@@ -7,7 +7,6 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
@@ -44,7 +43,7 @@ final class DeviceReport {
     Delta update() {
         long nowMs = System.currentTimeMillis();
         boolean isNew = document.isBlank();
-        Edit edit = document.edit(new Dot(HybridClock.at(nowMs), actor), Ablation.NONE);
+        Edit edit = document.edit(new Dot(HybridClock.at(nowMs), actor));
         edit.insert(false);
         for (int i = 0; isNew && i < FIELDS.size(); i++) {
             edit.set(Path.of(FIELDS.name(i)), FIELDS.value(i));

@@ -8,7 +8,6 @@ import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
@@ -96,7 +95,7 @@ record ResumeBenchmark(String name, Profile profile) implements Benchmark {
             }
         };
         byte[] key = new byte[StoreIdentity.KEY_LENGTH];
-        return Store.open(storage, new StoreIdentity("bench", key), clock, randomness, Ablation.NONE);
+        return Store.open(storage, new StoreIdentity("bench", key), clock, randomness);
     }
 
     private static void write(Store store, Consumer<Transaction> statement) {

@@ -1,6 +1,6 @@
 package io.ibid.cli.checkout;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.simulation.FailoverRun;
 import io.ibid.simulation.Rule;
@@ -148,7 +148,7 @@ public final class SimulateCommand implements Callable<Integer> {
         }
         // Started here: when several runs start it at once, SLF4J prints a warning.
         LoggerFactory.getILoggerFactory();
-        if (isCluster || ablation.has(Ablation.Switch.NOFENCE)) {
+        if (isCluster || ablation == Ablation.NOFENCE) {
             return failovers(range, ablation);
         }
         if (isLong) {
@@ -261,7 +261,7 @@ public final class SimulateCommand implements Callable<Integer> {
         if (peers != 0 || isStormy || thresholds != null || isLong || shrunk) {
             throw CommandFailure.usage("--cluster can only be combined with --seed, --seeds, --trace and --break");
         }
-        if (broken != null && !ablation.has(Ablation.Switch.NOFENCE)) {
+        if (broken != null && ablation != Ablation.NOFENCE) {
             throw CommandFailure.usage("--break " + broken + " is not a rule of --cluster; its only rule is nofence");
         }
         if (traced && seed == null) {

@@ -2,7 +2,6 @@ package io.ibid.cluster.replica;
 
 import static io.ibid.core.threshold.ReplicationThreshold.LOG_TIMEOUT_MS;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.replication.Replication;
@@ -28,7 +27,7 @@ public final class LogImport implements AutoCloseable {
     /** @param log empty; closed with this import */
     public LogImport(ReplicationLog log) {
         this.log = log;
-        this.protocol = new Replication("", log::append, clock, new SecureRandomness(), Ablation.NONE);
+        this.protocol = new Replication("", log::append, clock, new SecureRandomness());
     }
 
     /**

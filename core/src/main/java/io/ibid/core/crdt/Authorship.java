@@ -1,6 +1,6 @@
 package io.ibid.core.crdt;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -26,8 +26,8 @@ public final class Authorship {
      *
      * @param stubHlc the stub that was left when the document was forgotten, 0 when there is none
      */
-    public static boolean needsNewActor(VersionVector document, Actor actor, long stubHlc, Ablation ablation) {
-        return !isObsolete(document, actor, stubHlc) && !ablation.has(Ablation.Switch.AMNESIA);
+    public static boolean needsNewActor(VersionVector document, Actor actor, long stubHlc) {
+        return !isObsolete(document, actor, stubHlc) && !Ablation.AMNESIA.isOn();
     }
 
     /** Whether the document has come back with everything that the stub stands for, so that the stub can go. */

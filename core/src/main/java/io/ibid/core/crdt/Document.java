@@ -1,6 +1,6 @@
 package io.ibid.core.crdt;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.Path;
 import java.util.ArrayList;
@@ -155,16 +155,16 @@ public final class Document {
     }
 
     /** What readers are shown, with all that is hidden behind it. */
-    public Reading reading(Ablation ablation) {
-        return Variants.read(this, ablation);
+    public Reading reading() {
+        return Variants.read(this);
     }
 
     /**
      * The values that concurrent writes have left at the path, what is shown first: one element per live cell of a register or an
      * attachment, one for each other type. Empty when the field is absent.
      */
-    public List<Sibling> siblings(Path path, Ablation ablation) {
-        return Variants.siblings(this, path, ablation);
+    public List<Sibling> siblings(Path path) {
+        return Variants.siblings(this, path);
     }
 
     /** The greatest counter epoch that a removal has seen at the path, {@link Dot#ZERO} for none. */
@@ -180,13 +180,13 @@ public final class Document {
      *
      * @param dot a time greater than all of {@link #vv()} ({@link HybridClock}), and an actor that {@link Authorship} allows
      */
-    public Edit edit(Dot dot, Ablation ablation) {
-        return edit(dot, vv, ablation);
+    public Edit edit(Dot dot) {
+        return edit(dot, vv);
     }
 
     /** Continues with an event on a copy that was edited before under the same dot; {@code before} is the vector when it began. */
-    public Edit edit(Dot dot, VersionVector before, Ablation ablation) {
-        return new Edit(this, dot, before, ablation);
+    public Edit edit(Dot dot, VersionVector before) {
+        return new Edit(this, dot, before);
     }
 
     /** Gives what was edited since the last commit its commit id. {@link #merge} does it by itself. */
@@ -205,7 +205,7 @@ public final class Document {
      * @param keep of the later ones, so many of the newest stay
      * @return how many slots went; when not 0, the record must be written although the vector is the same
      */
-    public int reapTombs(long beforeMs, int keep, Ablation ablation) {
+    public int reapTombs(long beforeMs, int keep) {
         List<Integer> tombs = new ArrayList<>();
         for (int i = 0; i < slots.size(); i++) {
             if (!slots.slot(i).isLive()) {
@@ -224,7 +224,7 @@ public final class Document {
                 break;
             }
             kept[tombs.get(reaped)] = false;
-            for (int i = 0; i < slot.size() && !ablation.has(Ablation.Switch.NOREAP); i++) {
+            for (int i = 0; i < slot.size() && !Ablation.NOREAP.isOn(); i++) {
                 reap = reap.with(slot.dot(i));
                 // Peers who had this removal by commit C still have it, so this is not news to them.
                 reapCommit = Math.max(reapCommit, arrivedAt(slot.dot(i)));
@@ -267,8 +267,8 @@ public final class Document {
     }
 
     /** Whether this document knows what the delta takes for granted. */
-    public boolean applicable(Delta delta, Ablation ablation) {
-        return ablation.has(Ablation.Switch.NOFLOOR) || delta.floor().isAtMost(vv);
+    public boolean applicable(Delta delta) {
+        return Ablation.NOFLOOR.isOn() || delta.floor().isAtMost(vv);
     }
 
     /**
@@ -277,8 +277,8 @@ public final class Document {
      * @param delta one that is {@link #applicable}
      * @param commit the local commit that this merge is part of
      */
-    public MergeOutcome merge(Delta delta, long commit, Ablation ablation) {
-        return Merge.merge(this, delta, commit, ablation);
+    public MergeOutcome merge(Delta delta, long commit) {
+        return Merge.merge(this, delta, commit);
     }
 
     @Override

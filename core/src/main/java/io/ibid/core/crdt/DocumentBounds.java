@@ -1,6 +1,5 @@
 package io.ibid.core.crdt;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.StoreThreshold;
@@ -31,7 +30,7 @@ public final class DocumentBounds {
             return true;
         }
         Document joined = document.copy();
-        joined.merge(delta, Arrivals.PENDING, Ablation.NONE);
+        joined.merge(delta, Arrivals.PENDING);
         return !growsBeyond(StoreThreshold.DOCUMENT_ACTORS, document.vv.size(), joined.vv.size())
                 && !growsBeyond(StoreThreshold.DOCUMENT_DOTS, document.arrivals.size(), joined.arrivals.size());
     }

@@ -1,9 +1,8 @@
 package io.ibid.core.crdt;
 
-import io.ibid.core.error.Ablation;
-import io.ibid.core.error.Ablation.Switch;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
@@ -31,10 +30,9 @@ public final class Edit implements FieldWriter {
     private final Dot dot;
     private final Dot[] onlyDot;
     private final VersionVector before;
-    private final Ablation ablation;
     private Supplier<String> name = () -> "a document";
 
-    Edit(Document document, Dot dot, VersionVector before, Ablation ablation) {
+    Edit(Document document, Dot dot, VersionVector before) {
         if (Long.compareUnsigned(dot.hlc(), before.maxHlc()) <= 0) {
             throw new AssertionError("event " + dot + " is not later than what it has seen, " + before);
         }
@@ -42,7 +40,6 @@ public final class Edit implements FieldWriter {
         this.dot = dot;
         this.onlyDot = new Dot[] {dot};
         this.before = before;
-        this.ablation = ablation;
     }
 
     /** Says how errors name the document. */
@@ -72,7 +69,7 @@ public final class Edit implements FieldWriter {
      * of a hidden husk are removed first.
      */
     public void insert(boolean hideHusks) {
-        if (!document.visible(hideHusks) && document.hasLiveCells() && !ablation.has(Switch.HIDEINSERT)) {
+        if (!document.visible(hideHusks) && document.hasLiveCells() && !Ablation.HIDEINSERT.isOn()) {
             removeAll();
         }
         exist();
@@ -85,7 +82,7 @@ public final class Edit implements FieldWriter {
      */
     public boolean update(boolean hideHusks) {
         boolean visible = document.visible(hideHusks);
-        if (visible && ablation.has(Switch.EXISTUPD)) {
+        if (visible && Ablation.EXISTUPD.isOn()) {
             exist();
         }
         return visible;
@@ -113,11 +110,11 @@ public final class Edit implements FieldWriter {
      * @return false when the id is known here, alive, hidden or deleted: then nothing is written
      */
     public boolean initial(String collection, DocumentId id, InitialContent content) {
-        boolean undelete = ablation.has(Switch.INITUNDEL) && !document.visible(false);
+        boolean undelete = Ablation.INITUNDEL.isOn() && !document.visible(false);
         if (!document.isBlank() && !undelete) {
             return false;
         }
-        Dot start = ablation.has(Switch.INITDOT)
+        Dot start = Ablation.INITDOT.isOn()
                 ? dot
                 : new Dot(INITIAL_HLC, Actor.initial(collection, id, content.canonicalBytes()));
         record(start);
@@ -129,7 +126,7 @@ public final class Edit implements FieldWriter {
 
     /** A counter that starts at 0 joins the epoch in which everybody counts; another value is a RESTART. */
     private Cell initial(Cell cell, Dot start) {
-        return cell instanceof Cell.Counter counter && (counter.base() != 0 || ablation.has(Switch.INITZERO))
+        return cell instanceof Cell.Counter counter && (counter.base() != 0 || Ablation.INITZERO.isOn())
                 ? new Cell.Counter(start, counter.base(), 0)
                 : cell;
     }
@@ -173,7 +170,7 @@ public final class Edit implements FieldWriter {
         SlotKey key = slotKey(path, FieldType.COUNTER);
         Slot slot = document.slots.get(key);
         Dot epoch = Variants.currentEpoch(slot, document.epoch(path));
-        if (ablation.has(Switch.NOZERO) && Variants.newestEpoch(slot) == null) {
+        if (Ablation.NOZERO.isOn() && Variants.newestEpoch(slot) == null) {
             epoch = dot;
         }
         long base = 0;
@@ -269,7 +266,7 @@ public final class Edit implements FieldWriter {
                 continue;
             }
             Dot epoch = Variants.newestEpoch(slot);
-            if (epoch != null && !ablation.has(Switch.NOMEM)) {
+            if (epoch != null && !Ablation.NOMEM.isOn()) {
                 // Else an increment made from here on could not be told from one that a RESTART has discarded.
                 document.remember(slots.key(first + i).path(), epoch);
             }
@@ -318,7 +315,7 @@ public final class Edit implements FieldWriter {
 
     private SlotKey slotKey(Path path, @Nullable FieldType type) {
         checkDepth(path);
-        return new SlotKey(path, ablation.has(Switch.ONETYPE) ? FieldType.REGISTER : type);
+        return new SlotKey(path, Ablation.ONETYPE.isOn() ? FieldType.REGISTER : type);
     }
 
     private static void checkDepth(Path path) {

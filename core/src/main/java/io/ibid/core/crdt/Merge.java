@@ -1,6 +1,6 @@
 package io.ibid.core.crdt;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Path;
 import java.util.Arrays;
 import java.util.SortedMap;
@@ -15,21 +15,19 @@ final class Merge {
 
     private final Document document;
     private final Delta delta;
-    private final Ablation ablation;
     private int equivocations;
 
-    private Merge(Document document, Delta delta, Ablation ablation) {
+    private Merge(Document document, Delta delta) {
         this.document = document;
         this.delta = delta;
-        this.ablation = ablation;
     }
 
-    static MergeOutcome merge(Document document, Delta delta, long commit, Ablation ablation) {
+    static MergeOutcome merge(Document document, Delta delta, long commit) {
         boolean knewMore = !document.vv.isAtMost(delta.vv());
         if (delta.vv().isAtMost(document.vv)) {
             return new MergeOutcome(false, knewMore, 0);
         }
-        Merge merge = new Merge(document, delta, ablation);
+        Merge merge = new Merge(document, delta);
         document.slots = merge.joinSlots();
         document.vv = document.vv.join(delta.vv());
         VersionVector reap = document.reap.join(delta.reap());
@@ -92,7 +90,7 @@ final class Merge {
             }
         }
         Slot slot = joined.build();
-        return slot != null && ablation.has(Ablation.Switch.LWWDROP) ? lastWriterOnly(slot) : slot;
+        return slot != null && Ablation.LWWDROP.isOn() ? lastWriterOnly(slot) : slot;
     }
 
     /** The cells that the other side has not removed. */

@@ -1,6 +1,6 @@
 package io.ibid.core.crdt;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -20,20 +20,20 @@ final class Variants {
     private final Slots slots;
     private final Comparator<Node> byLastWritten;
 
-    private Variants(Document document, Ablation ablation) {
+    private Variants(Document document) {
         this.document = document;
         this.slots = document.slots;
-        Comparator<Dot> order = ablation.has(Ablation.Switch.ARRIVAL)
+        Comparator<Dot> order = Ablation.ARRIVAL.isOn()
                 ? Comparator.comparingLong(document::arrivedAt).thenComparing(Comparator.<Dot>naturalOrder())
                 : Comparator.naturalOrder();
         this.byLastWritten = Comparator.comparing(Node::dot, order)
                 .thenComparing(node -> node.type().rank());
     }
 
-    static Reading read(Document document, Ablation ablation) {
+    static Reading read(Document document) {
         boolean exists = document.exists();
         int first = document.slots.size() > 0 && document.slots.key(0).type() == null ? 1 : 0;
-        Node.Branch root = new Variants(document, ablation).branch(first, document.slots.size(), 0, null);
+        Node.Branch root = new Variants(document).branch(first, document.slots.size(), 0, null);
         return new Reading(exists, root == null ? new Node.Branch(new String[0], new Field[0], Dot.ZERO) : root);
     }
 
@@ -158,8 +158,8 @@ final class Variants {
      * Everything that concurrent writes have left at the path, what is shown first: one element per live cell of a register or an
      * attachment, one for each other type.
      */
-    static List<Sibling> siblings(Document document, Path path, Ablation ablation) {
-        Field field = document.reading(ablation).field(path);
+    static List<Sibling> siblings(Document document, Path path) {
+        Field field = document.reading().field(path);
         if (field == null) {
             return List.of();
         }

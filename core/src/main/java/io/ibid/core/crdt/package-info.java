@@ -8,8 +8,7 @@
  * {@link io.ibid.core.crdt.Delta#requireValid} has passed; an actor never issues a dot twice and never writes a document of which
  * it has forgotten events ({@link io.ibid.core.crdt.Authorship}).
  *
- * <p>Used by store, sync and whoever builds on them; imports {@code value} and {@code error} only. Each rule that can be removed by an
- * {@link io.ibid.core.error.Ablation} takes it as an argument, so that production code says NONE in plain sight.
+ * <p>Used by store, sync and whoever builds on them; imports {@code value}, {@code error} and {@code threshold} only.
  */
 @NullMarked
 package io.ibid.core.crdt;

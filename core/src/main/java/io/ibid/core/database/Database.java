@@ -70,7 +70,6 @@ public final class Database {
                 config.identity(),
                 env.clock(),
                 env.randomness(),
-                config.ablation(),
                 TimeUnit.HOURS.toMillis(parameters.current().get(Catalogue.CLOCK_AHEAD_HOURS_MAX)));
         store.limitMemory(memory.of(MemoryUse.WRITES), config.sync().unitBytesMax(), env.scratch());
         this.statements = new StatementCache(
@@ -84,8 +83,8 @@ public final class Database {
                 () -> parameters.current().get(Catalogue.LIVE_QUERY_SYSTEM_COLLECTION_REFRESH_INTERVAL),
                 memory.of(MemoryUse.OBSERVERS));
         Consumer<Commit> sessions = commit -> sync().onCommit(commit);
-        this.publisher = PrematurePublisher.isEnabled(config.ablation())
-                ? new PrematurePublisher(config.ablation(), store, liveQueries::onCommit, sessions)
+        this.publisher = PrematurePublisher.isEnabled()
+                ? new PrematurePublisher(store, liveQueries::onCommit, sessions)
                 : new CommitPublisher(store, liveQueries::onCommit, sessions);
         this.writer = new WritePath(env, config, store, publisher);
         this.localState = new LocalState(store::published, writer);
@@ -94,8 +93,7 @@ public final class Database {
                 env,
                 publisher::snapshotForSessions,
                 writer,
-                () -> settings().options(),
-                config.ablation());
+                () -> settings().options());
         this.requests = new Requests(
                 databaseId, env.clock(), env.randomness(), parameters, memory.of(MemoryUse.REQUEST_HISTORY));
         sync.systemCollections().forEach(store::register);

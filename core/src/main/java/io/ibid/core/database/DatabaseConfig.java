@@ -1,6 +1,5 @@
 package io.ibid.core.database;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
@@ -15,7 +14,7 @@ import io.ibid.core.threshold.StoreThreshold;
  * @param parameters the system parameters, which ALTER SYSTEM changes while the database is open
  * @param sync role and limits of sync
  */
-public record DatabaseConfig(StoreIdentity identity, Ablation ablation, Parameters parameters, SyncConfig sync) {
+public record DatabaseConfig(StoreIdentity identity, Parameters parameters, SyncConfig sync) {
     private static final long HOUR_MS = 3_600_000;
 
     /** How many hours the settings say that tombstones are kept; 0 for ever. */

@@ -5,7 +5,6 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Decided;
@@ -14,6 +13,7 @@ import io.ibid.core.store.decision.LoginDecision;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.progress.Deliveries;
+import io.ibid.core.threshold.Ablation;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,7 +68,7 @@ final class LoginChanges {
         this.env = env;
         this.deliveries = database.sync().deliveries();
         this.isServer = config.sync().isServer();
-        this.evictsForbidden = !config.ablation().has(Ablation.Switch.NOREVOKE);
+        this.evictsForbidden = !Ablation.NOREVOKE.isOn();
         database.writer().whenRecovered(this::retryNow);
     }
 

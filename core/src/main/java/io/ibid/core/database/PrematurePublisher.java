@@ -1,9 +1,8 @@
 package io.ibid.core.database;
 
-import static io.ibid.core.error.Ablation.Switch.EARLYSEND;
-import static io.ibid.core.error.Ablation.Switch.OBSEARLY;
+import static io.ibid.core.threshold.Ablation.EARLYSEND;
+import static io.ibid.core.threshold.Ablation.OBSEARLY;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.read.Published;
@@ -20,17 +19,14 @@ final class PrematurePublisher extends CommitPublisher {
     /** With EARLYSEND, the state after the newest written commit. */
     private @Nullable Published head;
 
-    static boolean isEnabled(Ablation ablation) {
-        return ablation.has(OBSEARLY) || ablation.has(EARLYSEND);
+    static boolean isEnabled() {
+        return OBSEARLY.isOn() || EARLYSEND.isOn();
     }
 
-    PrematurePublisher(Ablation ablation, Store store, Consumer<Commit> observers, Consumer<Commit> sessions) {
-        super(
-                store,
-                ablation.has(OBSEARLY) ? commit -> {} : observers,
-                ablation.has(EARLYSEND) ? commit -> {} : sessions);
-        this.earlyObservers = ablation.has(OBSEARLY) ? observers : commit -> {};
-        this.earlySessions = ablation.has(EARLYSEND) ? sessions : null;
+    PrematurePublisher(Store store, Consumer<Commit> observers, Consumer<Commit> sessions) {
+        super(store, OBSEARLY.isOn() ? commit -> {} : observers, EARLYSEND.isOn() ? commit -> {} : sessions);
+        this.earlyObservers = OBSEARLY.isOn() ? observers : commit -> {};
+        this.earlySessions = EARLYSEND.isOn() ? sessions : null;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.ibid.core.database;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Commit;
@@ -14,6 +13,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Need;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.threshold.Ablation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -59,7 +59,6 @@ public final class WritePath implements Writer {
 
     private final Store store;
     private final Offload offload;
-    private final Ablation ablation;
     private final WriteLock lock;
     private final TransactionWatch watch;
     private final CommitPipeline pipeline;
@@ -79,7 +78,6 @@ public final class WritePath implements Writer {
         this.store = store;
         this.offload = env.offload();
         this.timers = env.timers();
-        this.ablation = config.ablation();
         this.lock = new WriteLock(env.clock());
         this.watch = new TransactionWatch(lock, env.clock(), env.timers(), config.parameters());
         this.pipeline = new CommitPipeline(env.durable(), env.syncs(), publisher, failure -> {
@@ -207,7 +205,7 @@ public final class WritePath implements Writer {
         switch (outcome) {
             case Outcome.Committed(Commit commit) -> pipeline.written(commit, done);
             case Outcome.NoCommit(long headCommit, boolean wroteBatch) -> {
-                if (ablation.has(Ablation.Switch.SAMEACK)) {
+                if (Ablation.SAMEACK.isOn()) {
                     done.accept(new Decided.NothingToDo(headCommit));
                 } else {
                     pipeline.after(headCommit, wroteBatch, done);

@@ -1,5 +1,5 @@
 /**
- * The one exception hierarchy, with stable codes, and the ablation switches. Importable by every package; imports nothing.
+ * The one exception hierarchy, with stable codes. Importable by every package; imports nothing.
  */
 @NullMarked
 package io.ibid.core.error;

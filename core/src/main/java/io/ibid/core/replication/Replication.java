@@ -7,12 +7,12 @@ import static io.ibid.core.threshold.ReplicationThreshold.LOG_TIMEOUT_MS;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.MalformedException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +49,6 @@ public final class Replication {
     private final Consumer<byte[]> log;
     private final Clock clock;
     private final Randomness randomness;
-    private final Ablation ablation;
     private @Nullable Attachment attachment;
     private Phase phase = Phase.FOLLOWING;
     private boolean isCandidate;
@@ -64,12 +63,11 @@ public final class Replication {
      * @param address where other servers reach this one
      * @param log appends a record, or loses it; never blocks
      */
-    public Replication(String address, Consumer<byte[]> log, Clock clock, Randomness randomness, Ablation ablation) {
+    public Replication(String address, Consumer<byte[]> log, Clock clock, Randomness randomness) {
         this.address = address;
         this.log = log;
         this.clock = clock;
         this.randomness = randomness;
-        this.ablation = ablation;
     }
 
     /**
@@ -149,8 +147,7 @@ public final class Replication {
         Replay replay = replay();
         try {
             LogRecord record = bytes == null ? null : LogRecord.decode(bytes);
-            boolean isIgnored =
-                    record instanceof LogRecord.Claim && liveTerm() != null && ablation.has(Ablation.Switch.NOFENCE);
+            boolean isIgnored = record instanceof LogRecord.Claim && liveTerm() != null && Ablation.NOFENCE.isOn();
             replay.read(offset, isIgnored ? null : record);
         } catch (MalformedException e) {
             throw new IbidException(

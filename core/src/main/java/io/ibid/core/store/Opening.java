@@ -2,7 +2,6 @@ package io.ibid.core.store;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -20,6 +19,7 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.ByteWriter;
 import org.slf4j.Logger;
 
@@ -34,14 +34,14 @@ import org.slf4j.Logger;
 record Opening(Names names, Image image, long lease, boolean isSettled) {
     private static final Logger LOG = Logs.of(Opening.class);
 
-    static Opening open(Storage storage, StoreIdentity identity, Randomness randomness, Ablation ablation) {
+    static Opening open(Storage storage, StoreIdentity identity, Randomness randomness) {
         Batch batch = new Batch();
         boolean settles = true;
         if (isNew(storage)) {
             create(batch, identity, randomness);
         } else {
             Parts.recover(storage);
-            settles = claim(storage, batch, identity, randomness, ablation);
+            settles = claim(storage, batch, identity, randomness);
         }
         if (settles) {
             settle(storage, batch, identity.residence());
@@ -50,7 +50,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
             // it only now.
             storage.sync();
         }
-        return read(storage, ablation, settles);
+        return read(storage, settles);
     }
 
     /** Writes the batch with a new mark of the store's place, durably; older marks are good for nothing then. */
@@ -68,7 +68,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
         }
     }
 
-    private static Opening read(Storage storage, Ablation ablation, boolean isSettled) {
+    private static Opening read(Storage storage, boolean isSettled) {
         Snapshot snapshot = storage.snapshot();
         try {
             Names names = Names.load(snapshot);
@@ -82,8 +82,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
                     Metadata.evictions(snapshot),
                     Recent.NONE,
                     IndexTable.load(snapshot),
-                    FeedSet.load(snapshot),
-                    ablation);
+                    FeedSet.load(snapshot));
             return new Opening(names, image, Metadata.lease(snapshot), isSettled);
         } catch (RuntimeException | Error e) {
             snapshot.close();
@@ -110,8 +109,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
     }
 
     /** Whether the store needs a new mark of its place at once, because it has none that fits. */
-    private static boolean claim(
-            Storage storage, Batch batch, StoreIdentity identity, Randomness randomness, Ablation ablation) {
+    private static boolean claim(Storage storage, Batch batch, StoreIdentity identity, Randomness randomness) {
         try (Snapshot snapshot = storage.snapshot()) {
             Metadata.Identity found = Metadata.identity(snapshot);
             if (!found.databaseId().equals(identity.databaseId())) {
@@ -122,7 +120,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
             }
             String place = Metadata.place(snapshot);
             boolean fits = place != null && identity.residence().isAt(place);
-            boolean hasMoved = place != null && !fits && !ablation.has(Ablation.Switch.NOCOPY);
+            boolean hasMoved = place != null && !fits && !Ablation.NOCOPY.isOn();
             if (hasMoved) {
                 LOG.warn(
                         "The store of database {} was restored or copied. It continues under a new store id, and remote peers will"

@@ -3,7 +3,6 @@ package io.ibid.core.store;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
@@ -30,6 +29,7 @@ import io.ibid.core.store.read.SystemRows;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.Ablation;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -76,10 +76,9 @@ public final class Store implements AutoCloseable {
         this.published = opened.acquire();
     }
 
-    /** As {@link #open(Storage, StoreIdentity, Clock, Randomness, Ablation, long)}, accepting times up to {@link HybridClock#HARD_BOUND_MS} ahead. */
-    public static Store open(
-            Storage durable, StoreIdentity identity, Clock clock, Randomness randomness, Ablation ablation) {
-        return open(durable, identity, clock, randomness, ablation, HybridClock.HARD_BOUND_MS);
+    /** As {@link #open(Storage, StoreIdentity, Clock, Randomness, long)}, accepting times up to {@link HybridClock#HARD_BOUND_MS} ahead. */
+    public static Store open(Storage durable, StoreIdentity identity, Clock clock, Randomness randomness) {
+        return open(durable, identity, clock, randomness, HybridClock.HARD_BOUND_MS);
     }
 
     /**
@@ -92,13 +91,8 @@ public final class Store implements AutoCloseable {
      *     belongs to another database, {@code store/corrupt} when it cannot be read
      */
     public static Store open(
-            Storage durable,
-            StoreIdentity identity,
-            Clock clock,
-            Randomness randomness,
-            Ablation ablation,
-            long hardBoundMs) {
-        Opening opening = Opening.open(durable, identity, randomness, ablation);
+            Storage durable, StoreIdentity identity, Clock clock, Randomness randomness, long hardBoundMs) {
+        Opening opening = Opening.open(durable, identity, randomness);
         return new Store(durable, identity.residence(), clock, randomness, opening, hardBoundMs);
     }
 
@@ -229,8 +223,7 @@ public final class Store implements AutoCloseable {
                         applied.evictions(),
                         recent,
                         applied.indexes(),
-                        applied.feeds(),
-                        before.ablation()),
+                        applied.feeds()),
                 systemRows);
         head.moveTo(newest, change);
         releaseWrite();
@@ -248,7 +241,7 @@ public final class Store implements AutoCloseable {
 
     /** Writes the change's batch, or its parts and the entry that decides them. Has no effect if it throws. */
     private Applied apply(Change decided, Image before, long commitId, Parts parts) {
-        boolean isDatedAnew = before.ablation().has(Ablation.Switch.APPLYCLOCK);
+        boolean isDatedAnew = Ablation.APPLYCLOCK.isOn();
         Change change = isDatedAnew ? decided.at(HybridClock.at(wall.wallMs())) : decided;
         try {
             Applied applied = Apply.apply(

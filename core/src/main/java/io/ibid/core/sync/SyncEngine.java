@@ -9,7 +9,6 @@ import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.mesh.MeshLinks;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
@@ -87,8 +86,7 @@ public final class SyncEngine {
             Env env,
             Supplier<Published> published,
             Writer writer,
-            Supplier<StatementOptions> statements,
-            Ablation ablation) {
+            Supplier<StatementOptions> statements) {
         TokenCache tokens = new TokenCache();
         ProgressiveSync progressiveSync = new ProgressiveSync(env.timers(), this::onProgressiveSyncEnded);
         this.receivers = new ReceiverRegistry(env, config, tokens, progressiveSync);
@@ -101,7 +99,6 @@ public final class SyncEngine {
             this.host = new SyncHost(
                     config,
                     env,
-                    ablation,
                     published,
                     () -> intercepted(writer),
                     new Access(config.peerKey(), config.isServer()),
@@ -310,7 +307,7 @@ public final class SyncEngine {
 
     /** Returns which tombstones the remote peers no longer need, as of now. */
     public Reaper.Guard purgeHorizon() {
-        return host.peers().purgeHorizon(sessions.deliveredUpTo(), host.access().scopes(), host.ablation());
+        return host.peers().purgeHorizon(sessions.deliveredUpTo(), host.access().scopes());
     }
 
     /** Expires the remote peers that have had no session for so long. */

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Other values for thresholds, for tests and the simulator. Immutable, apart from its coverage.
+ * Other values for thresholds and an {@link Ablation}, for tests and the simulator. Immutable, apart from its coverage.
  *
  * <pre>{@code
  * try (Tuning.Scope scope = Tuning.tiny(seed).recordingTo(coverage).install()) {
@@ -22,6 +22,7 @@ public final class Tuning {
     private static volatile @Nullable Supplier<@Nullable Tuning> source;
 
     private final Map<Threshold, Long> overrides;
+    private final Ablation ablation;
     private final ThresholdCoverage coverage;
 
     /** The time during which a tuning is in force. */
@@ -30,7 +31,8 @@ public final class Tuning {
         void close();
     }
 
-    private Tuning(Map<Threshold, Long> overrides, ThresholdCoverage coverage) {
+    private Tuning(Map<Threshold, Long> overrides, Ablation ablation, ThresholdCoverage coverage) {
+        this.ablation = ablation;
         this.overrides = overrides;
         this.coverage = coverage;
     }
@@ -65,7 +67,8 @@ public final class Tuning {
     /** The values of production. Inside the scope of another tuning it reports to that one's coverage, so a test can reuse other tests. */
     public static Tuning production() {
         Tuning outer = current();
-        return new Tuning(new ConcurrentHashMap<>(), outer == null ? new ThresholdCoverage() : outer.coverage);
+        return new Tuning(
+                new ConcurrentHashMap<>(), Ablation.NONE, outer == null ? new ThresholdCoverage() : outer.coverage);
     }
 
     /**
@@ -95,14 +98,19 @@ public final class Tuning {
 
     /** The same tuning with one value set. */
     public Tuning with(Threshold threshold, long value) {
-        Tuning changed = new Tuning(new ConcurrentHashMap<>(overrides), coverage);
+        Tuning changed = new Tuning(new ConcurrentHashMap<>(overrides), ablation, coverage);
         changed.overrides.put(threshold, value);
         return changed;
     }
 
+    /** The same values, with this rule removed and no other. */
+    public Tuning with(Ablation other) {
+        return new Tuning(overrides, other, coverage);
+    }
+
     /** The same values, with the comparisons reported to another coverage. */
     public Tuning recordingTo(ThresholdCoverage other) {
-        return new Tuning(overrides, other);
+        return new Tuning(overrides, ablation, other);
     }
 
     public ThresholdCoverage coverage() {
@@ -121,9 +129,19 @@ public final class Tuning {
         return () -> source = previous;
     }
 
+    /** The tuning that this thread reads, or that of production. */
+    public static Tuning inForce() {
+        Tuning tuning = current();
+        return tuning == null ? production() : tuning;
+    }
+
     static @Nullable Tuning current() {
         Supplier<@Nullable Tuning> supplier = source;
         return supplier == null ? null : supplier.get();
+    }
+
+    Ablation ablation() {
+        return ablation;
     }
 
     long valueOf(Threshold threshold) {

@@ -7,6 +7,8 @@
  * io.ibid.core.threshold.ThresholdCoverage}. Each enum in this package lists the thresholds of one area, and has a test that fails
  * when one side of a threshold is never reached.
  *
+ * <p>A tuning also carries the {@link io.ibid.core.threshold.Ablation}, by which a test removes one rule of the design.
+ *
  * <p>Production code never installs a tuning. The reasons for this design are in docs/internals/decisions/build.md.
  */
 @NullMarked

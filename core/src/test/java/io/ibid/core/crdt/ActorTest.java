@@ -2,7 +2,6 @@ package io.ibid.core.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
@@ -45,15 +44,12 @@ class ActorTest {
     void an_actor_that_may_have_forgotten_events_of_its_own_must_not_go_on() {
         Actor actor = new Actor(0, 1);
         Document document = new Document();
-        document.edit(new Dot(10, actor), Ablation.NONE).insert(false);
+        document.edit(new Dot(10, actor)).insert(false);
         long stub = Authorship.stub(document, actor);
         assertThat(stub).isEqualTo(10);
-        assertThat(Authorship.needsNewActor(VersionVector.EMPTY, actor, stub, Ablation.NONE))
-                .isTrue();
-        assertThat(Authorship.needsNewActor(VersionVector.EMPTY, actor, 0, Ablation.NONE))
-                .isFalse();
-        assertThat(Authorship.needsNewActor(document.vv(), actor, stub, Ablation.NONE))
-                .isFalse();
+        assertThat(Authorship.needsNewActor(VersionVector.EMPTY, actor, stub)).isTrue();
+        assertThat(Authorship.needsNewActor(VersionVector.EMPTY, actor, 0)).isFalse();
+        assertThat(Authorship.needsNewActor(document.vv(), actor, stub)).isFalse();
         assertThat(Authorship.isObsolete(document.vv(), actor, stub)).isTrue();
         assertThat(Authorship.stub(document, new Actor(0, 2))).isZero();
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -31,7 +30,7 @@ class DeltaCodecTest {
 
     private static Document document(long time, Actor actor) {
         Document document = new Document();
-        Edit edit = document.edit(new Dot(time, actor), Ablation.NONE);
+        Edit edit = document.edit(new Dot(time, actor));
         edit.insert(false);
         edit.set(path("x"), Value.of("text"));
         edit.map(path("m"));
@@ -39,8 +38,8 @@ class DeltaCodecTest {
                 path("photo"), Value.Struct.builder().put("len", Value.of(3)).build());
         edit.restart(path("n"), 5);
         edit.pnIncrement(path("p"), Value.of(-0.5));
-        document.edit(new Dot(time + 1, actor), Ablation.NONE).unset(path("n"), null);
-        document.edit(new Dot(time + 2, actor), Ablation.NONE).increment(path("n"), Long.MIN_VALUE);
+        document.edit(new Dot(time + 1, actor)).unset(path("n"), null);
+        document.edit(new Dot(time + 2, actor)).increment(path("n"), Long.MIN_VALUE);
         document.stamp(1);
         return document;
     }
@@ -62,13 +61,13 @@ class DeltaCodecTest {
     @Test
     void deltas_survive_their_encoding() {
         Document document = document(100, A);
-        document.merge(document(50, B).extract(Known.NOTHING), 2, Ablation.NONE);
+        document.merge(document(50, B).extract(Known.NOTHING), 2);
         for (Known known :
                 List.of(Known.NOTHING, new Known.ByCommit(1), new Known.ByVector(VersionVector.of(A, 102)))) {
             Delta delta = document.extract(known);
             assertThat(DeltaCodec.decode(DeltaCodec.encode(delta))).isEqualTo(delta);
         }
-        document.edit(new Dot(200, A), Ablation.NONE)
+        document.edit(new Dot(200, A))
                 .delete(
                         false,
                         Hint.of(Value.Struct.builder().put("x", Value.of(1)).build()));
@@ -80,13 +79,13 @@ class DeltaCodecTest {
     @Test
     void one_changed_field_of_twenty_costs_that_field() {
         Document document = new Document();
-        Edit insert = document.edit(new Dot(1L << 56, A), Ablation.NONE);
+        Edit insert = document.edit(new Dot(1L << 56, A));
         insert.insert(false);
         for (int i = 0; i < 20; i++) {
             insert.set(Path.of("field" + i), Value.of("a value of some length, number " + i));
         }
         document.stamp(1);
-        Edit update = document.edit(new Dot((1L << 56) + 99_999, A), Ablation.NONE);
+        Edit update = document.edit(new Dot((1L << 56) + 99_999, A));
         update.set(path("field7"), Value.of("new"));
         int value = 4;
         int actorInFull = 16;
@@ -145,12 +144,12 @@ class DeltaCodecTest {
         try (Tuning.Scope scope =
                 Tuning.production().with(StoreThreshold.DOCUMENT_ACTORS, 10).install()) {
             Document document = new Document();
-            document.merge(writers(0, 10), 1, Ablation.NONE);
+            document.merge(writers(0, 10), 1);
             assertThat(DocumentBounds.fits(document, writers(0, 10))).isTrue();
             assertThat(DocumentBounds.fits(document, writers(1, 1))).isFalse();
 
             Document deleted = document.copy();
-            Edit edit = deleted.edit(new Dot(9, A), Ablation.NONE);
+            Edit edit = deleted.edit(new Dot(9, A));
             assertThatThrownBy(() -> edit.set(path("x"), Value.of(1)))
                     .hasMessageContaining("11 writers; the limit is 10");
             assertThatThrownBy(() -> edit.unset(path("f00"), null)).isInstanceOf(IbidException.class);
@@ -186,8 +185,8 @@ class DeltaCodecTest {
         }
         VersionVector vv = VersionVector.of(A, StoreThreshold.DOCUMENT_DOTS.intValue());
         Delta crowd = new Delta(vv, VersionVector.EMPTY, Delta.NO_EPOCHS, slots, false, VersionVector.EMPTY, null);
-        document.merge(crowd.requireValid(), 1, Ablation.NONE);
-        Edit edit = document.edit(new Dot(1L << 20, B), Ablation.NONE);
+        document.merge(crowd.requireValid(), 1);
+        Edit edit = document.edit(new Dot(1L << 20, B));
         assertThatThrownBy(() -> edit.set(path("x"), Value.of(1)))
                 .isInstanceOf(IbidException.class)
                 .hasMessageContaining("65536");
@@ -195,7 +194,7 @@ class DeltaCodecTest {
         edit.unset(path("f00000"), null);
         edit.unset(path("f00001"), null);
         document.stamp(2);
-        document.edit(new Dot(1L << 21, B), Ablation.NONE).set(path("x"), Value.of(1));
+        document.edit(new Dot(1L << 21, B)).set(path("x"), Value.of(1));
         document.extract(Known.NOTHING).requireValid();
     }
 
@@ -250,21 +249,21 @@ class DeltaCodecTest {
     /** Everything that a store does with a delta from outside. */
     private static void use(Delta first, Delta second) {
         Document document = new Document();
-        document.merge(first, 1, Ablation.NONE);
-        document.merge(second, 2, Ablation.NONE);
-        document.reading(Ablation.NONE).root().value();
-        document.siblings(path("k"), Ablation.NONE);
+        document.merge(first, 1);
+        document.merge(second, 2);
+        document.reading().root().value();
+        document.siblings(path("k"));
         document.visible(true);
         document.digest(new Known.ByCommit(1));
         Delta delta = document.extract(new Known.ByCommit(1)).requireValid();
         assertThat(DeltaCodec.decode(DeltaCodec.encode(delta))).isEqualTo(delta);
         long time = HybridClock.timeFor(document.vv(), 1);
-        Edit edit = document.edit(new Dot(time, A), Ablation.NONE);
+        Edit edit = document.edit(new Dot(time, A));
         edit.increment(path("k"), 1);
         edit.pnIncrement(path("k"), Value.of(1));
         edit.unset(path("m"), null);
         edit.delete(true, null);
-        document.reapTombs(Long.MAX_VALUE, 1, Ablation.NONE);
+        document.reapTombs(Long.MAX_VALUE, 1);
         document.extract(Known.NOTHING).requireValid();
     }
 

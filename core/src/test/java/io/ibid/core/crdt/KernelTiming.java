@@ -1,6 +1,5 @@
 package io.ibid.core.crdt;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.Arrays;
@@ -27,7 +26,7 @@ final class KernelTiming {
         print(
                 "update of one field: edit, delta, merge",
                 () -> applied(base.copy(), update(base.copy(), 9).delta()));
-        print("reading", () -> base.reading(Ablation.NONE).root().size());
+        print("reading", () -> base.reading().root().size());
         print("delta: encode", () -> DeltaCodec.encode(base.extract(Known.NOTHING)).length);
         print(
                 "delta: decode and check",
@@ -41,7 +40,7 @@ final class KernelTiming {
     }
 
     private static Delta insert(Document document, long time) {
-        Edit edit = document.edit(new Dot(time, ACTOR), Ablation.NONE);
+        Edit edit = document.edit(new Dot(time, ACTOR));
         edit.insert(false);
         for (int i = 0; i < FIELDS; i++) {
             edit.set(PATHS[i], Value.of(i));
@@ -50,14 +49,14 @@ final class KernelTiming {
     }
 
     private static Edit update(Document document, long time) {
-        Edit edit = document.edit(new Dot(time, ACTOR), Ablation.NONE);
+        Edit edit = document.edit(new Dot(time, ACTOR));
         edit.update(false);
         edit.set(PATHS[7], Value.of(time));
         return edit;
     }
 
     private static long applied(Document document, Delta delta) {
-        document.merge(delta, 7, Ablation.NONE);
+        document.merge(delta, 7);
         return document.slots().size();
     }
 

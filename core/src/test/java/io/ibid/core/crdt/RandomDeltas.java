@@ -1,6 +1,5 @@
 package io.ibid.core.crdt;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -40,7 +39,7 @@ final class RandomDeltas {
         int number = random.nextInt(REPLICAS);
         Document document = replicas.get(number);
         if (random.nextInt(3) > 0) {
-            Edit edit = document.edit(new Dot(++time, new Actor(0, number + 1)), Ablation.NONE);
+            Edit edit = document.edit(new Dot(++time, new Actor(0, number + 1)));
             edit(edit, document);
             document.stamp(++commit);
             deltas.add(edit.delta());
@@ -49,8 +48,8 @@ final class RandomDeltas {
             if (!other.isBlank()) {
                 Delta delta = other.extract(known(document));
                 deltas.add(delta);
-                if (document.applicable(delta, Ablation.NONE)) {
-                    document.merge(delta, ++commit, Ablation.NONE);
+                if (document.applicable(delta)) {
+                    document.merge(delta, ++commit);
                 }
             }
         }

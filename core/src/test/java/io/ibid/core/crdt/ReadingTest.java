@@ -2,7 +2,6 @@ package io.ibid.core.crdt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -26,13 +25,13 @@ class ReadingTest {
     /** What somebody wrote without having seen any of the rest. */
     private void concurrently(long time, Actor actor, Consumer<Edit> writes) {
         Document alone = new Document();
-        Edit edit = alone.edit(new Dot(time, actor), Ablation.NONE);
+        Edit edit = alone.edit(new Dot(time, actor));
         writes.accept(edit);
-        document.merge(alone.extract(Known.NOTHING), time, Ablation.NONE);
+        document.merge(alone.extract(Known.NOTHING), time);
     }
 
     private Reading reading() {
-        return document.reading(Ablation.NONE);
+        return document.reading();
     }
 
     private Field field(String path) {
@@ -52,16 +51,16 @@ class ReadingTest {
         concurrently(5, A, edit -> edit.set(path("x"), Value.of("a")));
         concurrently(7, B, edit -> edit.set(path("x"), Value.of("b")));
         concurrently(6, C, edit -> edit.attachment(path("x"), struct("len", Value.of(1))));
-        assertThat(document.siblings(path("x"), Ablation.NONE))
+        assertThat(document.siblings(path("x")))
                 .containsExactly(
                         new Sibling(FieldType.REGISTER, Value.of("b"), new Dot(7, B)),
                         new Sibling(FieldType.ATTACHMENT, struct("len", Value.of(1)), new Dot(6, C)),
                         new Sibling(FieldType.REGISTER, Value.of("a"), new Dot(5, A)));
-        document.edit(new Dot(8, A), Ablation.NONE).set(path("x"), Value.of("c"));
-        assertThat(document.siblings(path("x"), Ablation.NONE))
+        document.edit(new Dot(8, A)).set(path("x"), Value.of("c"));
+        assertThat(document.siblings(path("x")))
                 .extracting(Sibling::value)
                 .containsExactly(Value.of("c"), struct("len", Value.of(1)));
-        assertThat(document.siblings(path("absent"), Ablation.NONE)).isEmpty();
+        assertThat(document.siblings(path("absent"))).isEmpty();
     }
 
     @Test
@@ -69,7 +68,7 @@ class ReadingTest {
         concurrently(5, A, edit -> edit.increment(path("x"), 2));
         concurrently(7, B, edit -> edit.increment(path("x"), 3));
         concurrently(6, C, edit -> edit.set(path("x.y"), Value.of(1)));
-        assertThat(document.siblings(path("x"), Ablation.NONE))
+        assertThat(document.siblings(path("x")))
                 .containsExactly(
                         new Sibling(FieldType.COUNTER, Value.of(5), new Dot(7, B)),
                         new Sibling(FieldType.MAP, struct("y", Value.of(1)), new Dot(6, C)));
@@ -159,23 +158,22 @@ class ReadingTest {
     @Test
     void old_removals_are_forgotten_and_beyond_a_number_the_oldest() {
         long hour = 3_600_000;
-        Edit edit = document.edit(new Dot(1, A), Ablation.NONE);
+        Edit edit = document.edit(new Dot(1, A));
         edit.insert(false);
         for (int i = 0; i < 10; i++) {
             edit.set(Path.of("f" + i), Value.of(i));
         }
         document.stamp(1);
         for (int i = 0; i < 8; i++) {
-            document.edit(new Dot(HybridClock.at((i + 1) * hour), A), Ablation.NONE)
-                    .unset(Path.of("f" + i), null);
+            document.edit(new Dot(HybridClock.at((i + 1) * hour), A)).unset(Path.of("f" + i), null);
             document.stamp(2 + i);
         }
-        assertThat(document.reapTombs(3 * hour, 100, Ablation.NONE)).isEqualTo(2);
+        assertThat(document.reapTombs(3 * hour, 100)).isEqualTo(2);
         assertThat(document.reap().get(A)).isEqualTo(HybridClock.at(2 * hour));
         assertThat(document.reapCommit()).isEqualTo(3);
-        assertThat(document.reapTombs(3 * hour, 4, Ablation.NONE)).isEqualTo(2);
+        assertThat(document.reapTombs(3 * hour, 4)).isEqualTo(2);
         assertThat(document.reapCommit()).isEqualTo(5);
-        assertThat(document.reapTombs(3 * hour, 4, Ablation.NONE)).isZero();
+        assertThat(document.reapTombs(3 * hour, 4)).isZero();
         assertThat(document.arrivals().size()).isEqualTo(5);
         assertThat(document.extract(new Known.ByCommit(4)).complete()).isTrue();
         assertThat(document.extract(new Known.ByCommit(5)).complete()).isFalse();

@@ -4,7 +4,6 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.query.LiveSelect;
@@ -57,7 +56,7 @@ final class LiveWorld implements AutoCloseable {
         random = new Random(seed);
         byte[] key = new byte[StoreIdentity.KEY_LENGTH];
         key[0] = 2;
-        store = Store.open(storage, new StoreIdentity("test", key), clock(), randomness(), Ablation.NONE);
+        store = Store.open(storage, new StoreIdentity("test", key), clock(), randomness());
         live = new LiveQueries(this::after, offload(), this::published, () -> ReadSettings.SHOWN, () -> 500, memory);
         remember();
     }

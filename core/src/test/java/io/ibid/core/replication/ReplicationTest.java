@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -153,7 +152,7 @@ class ReplicationTest {
         private int offset;
 
         Server(String address) {
-            protocol = new Replication(address, log::add, this, this, Ablation.NONE);
+            protocol = new Replication(address, log::add, this, this);
             protocol.attach(store, 0, 0);
         }
 

@@ -3,7 +3,6 @@ package io.ibid.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.MemoryStorage;
@@ -58,9 +57,9 @@ class ApplyTest {
         for (int seed = 0; seed < 60; seed++) {
             Workload workload = new Workload(seed);
             MemoryStorage empty = emptyStore();
-            try (TestStore decider = new TestStore(1, empty.fork(), Ablation.NONE);
+            try (TestStore decider = new TestStore(1, empty.fork());
                     TestStore other = new TestStore(2);
-                    TestStore replica = new TestStore(1, empty.fork(), Ablation.NONE)) {
+                    TestStore replica = new TestStore(1, empty.fork())) {
                 for (int i = 0; i < 60; i++) {
                     decider.clock.nowMs += workload.random.nextInt(3_600_000);
                     other.clock.nowMs = decider.clock.nowMs;
@@ -86,15 +85,15 @@ class ApplyTest {
 
     private static MemoryStorage emptyStore() {
         MemoryStorage storage = new MemoryStorage();
-        new TestStore(1, storage, Ablation.NONE).store.close();
+        new TestStore(1, storage).store.close();
         return storage;
     }
 
     @Test
     void what_deciding_has_worked_out_is_not_used_on_another_state() {
         MemoryStorage empty = emptyStore();
-        try (TestStore decider = new TestStore(1, empty.fork(), Ablation.NONE);
-                TestStore replica = new TestStore(1, empty.fork(), Ablation.NONE)) {
+        try (TestStore decider = new TestStore(1, empty.fork());
+                TestStore replica = new TestStore(1, empty.fork())) {
             Transaction tx = decider.store.head().transaction(decider.settings);
             tx.insert("cars", TestStore.struct("{\"_id\":\"x\",\"a\":1}"), Typing.FLEXIBLE, Conflict.FAIL, false);
             Change change = tx.seal();

@@ -5,7 +5,6 @@ import static io.ibid.core.store.TestStore.increment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -56,7 +55,7 @@ class CheckTest {
 
     @BeforeAll
     static void fill() {
-        TestStore store = new TestStore(1, SOUND, Ablation.NONE);
+        TestStore store = new TestStore(1, SOUND);
         try (TestStore other = new TestStore(2)) {
             other.clock.nowMs -= 2 * HOUR_MS;
             other.upsert("{\"_id\":\"purged\"}");

@@ -3,7 +3,6 @@ package io.ibid.core.store;
 import static io.ibid.core.store.TestStore.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.read.Published;
 import java.util.ArrayList;
@@ -39,7 +38,7 @@ class CommitChainTest {
     void two_stores_that_part_differ_from_there_on() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\"}");
-            try (TestStore copy = new TestStore(1, store.storage.fork(), Ablation.NONE)) {
+            try (TestStore copy = new TestStore(1, store.storage.fork())) {
                 store.clock.nowMs += 5;
                 store.upsert("{\"_id\":\"y\"}");
                 copy.clock.nowMs += 9;

@@ -3,7 +3,6 @@ package io.ibid.core.store;
 import static io.ibid.core.store.TestStore.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.index.Entry;
 import io.ibid.core.index.EntryFormat;
 import io.ibid.core.index.Index;
@@ -29,7 +28,7 @@ class EntryCheckTest {
 
     @BeforeAll
     static void fill() {
-        TestStore store = new TestStore(1, SOUND, Ablation.NONE);
+        TestStore store = new TestStore(1, SOUND);
         store.upsert("{\"_id\":\"conflict\",\"a\":2}");
         store.upsert("{\"_id\":\"deleted\",\"a\":1}");
         store.delete("deleted");

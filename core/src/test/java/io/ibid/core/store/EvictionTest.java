@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.decision.Transaction;
@@ -18,7 +17,9 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import java.util.List;
@@ -158,14 +159,14 @@ class EvictionTest {
      */
     @Test
     void forgetting_and_writing_again_loses_nothing_and_under_the_old_actor_it_would() {
-        assertThat(twoLives(Ablation.NONE))
-                .containsExactly("{\"_id\":\"x\",\"a\":1,\"b\":1}", "{\"_id\":\"x\",\"a\":1,\"b\":1}");
-        assertThat(twoLives(Ablation.of(Ablation.Switch.AMNESIA)))
-                .containsExactly("{\"_id\":\"x\",\"a\":1,\"b\":1}", "{\"_id\":\"x\",\"b\":1}");
+        assertThat(twoLives()).containsExactly("{\"_id\":\"x\",\"a\":1,\"b\":1}", "{\"_id\":\"x\",\"a\":1,\"b\":1}");
+        try (Tuning.Scope broken = Ablation.AMNESIA.install()) {
+            assertThat(twoLives()).containsExactly("{\"_id\":\"x\",\"a\":1,\"b\":1}", "{\"_id\":\"x\",\"b\":1}");
+        }
     }
 
-    private static List<String> twoLives(Ablation ablation) {
-        try (TestStore author = new TestStore(1, ablation);
+    private static List<String> twoLives() {
+        try (TestStore author = new TestStore(1);
                 TestStore both = new TestStore(2);
                 TestStore second = new TestStore(3)) {
             author.upsert("{\"_id\":\"x\",\"a\":1}");

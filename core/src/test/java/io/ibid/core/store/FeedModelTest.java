@@ -7,7 +7,6 @@ import static io.ibid.core.threshold.FeedThreshold.FEED_SWEEP_EVENTS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
@@ -171,12 +170,8 @@ class FeedModelTest {
         }
 
         private Store open() {
-            Store opened = Store.open(
-                    storage,
-                    TestStore.identity(1),
-                    remote.clock,
-                    TestStore.randomness(random.nextLong()),
-                    Ablation.NONE);
+            Store opened =
+                    Store.open(storage, TestStore.identity(1), remote.clock, TestStore.randomness(random.nextLong()));
             opened.limitBatches(random.nextBoolean() ? 500 : 1 << 20);
             return opened;
         }

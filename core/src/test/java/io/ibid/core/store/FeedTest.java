@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.management.ThreadMXBean;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.MemoryStorage;
@@ -181,7 +180,7 @@ class FeedTest {
         table.forEach(untouched::add);
         storage.write(untouched);
 
-        try (TestStore upgraded = new TestStore(1, storage, Ablation.NONE)) {
+        try (TestStore upgraded = new TestStore(1, storage)) {
             upgraded.delete("a");
             assertThat(pending(upgraded)).containsExactly(requery(2), changed(3, "'remove','value':{'_id':'a'}"));
         }
@@ -220,7 +219,7 @@ class FeedTest {
                 throw new AssertionError(document);
             }
         });
-        try (TestStore salvaged = new TestStore(1, target, Ablation.NONE)) {
+        try (TestStore salvaged = new TestStore(1, target)) {
             salvaged.write(FeedWork.sweep(salvaged.store.head()));
             assertThat(pending(salvaged)).containsExactly(requery(1));
         }

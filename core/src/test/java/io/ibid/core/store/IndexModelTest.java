@@ -3,7 +3,6 @@ package io.ibid.core.store;
 import static io.ibid.core.store.TestStore.CARS;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.change.Change;
@@ -72,7 +71,7 @@ public class IndexModelTest {
         values.add(Value.of("d2"));
         IndexOracle oracle = new IndexOracle(workload.random, values);
         MemoryStorage storage = new MemoryStorage();
-        TestStore store = new TestStore(1, storage, Ablation.NONE);
+        TestStore store = new TestStore(1, storage);
         TestStore other = new TestStore(2);
         int indexes = 0;
         for (int i = 0; i < 40; i++) {
@@ -99,7 +98,7 @@ public class IndexModelTest {
                 }
                 case 6 -> {
                     store.store.close();
-                    store = new TestStore(1, storage, Ablation.NONE);
+                    store = new TestStore(1, storage);
                 }
                 case 7 -> {
                     Transaction transaction = store.store.head().transaction(store.settings);

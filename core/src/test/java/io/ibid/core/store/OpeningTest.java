@@ -5,7 +5,6 @@ import static io.ibid.core.store.TestStore.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.crdt.Actor;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.MemoryStorage;
@@ -19,6 +18,8 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.Tuning;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -57,13 +58,13 @@ class OpeningTest {
     private final MemoryStorage storage = new MemoryStorage();
     private int opened;
 
-    private Store open(Residence residence, Ablation ablation) {
-        return open(storage, residence, ablation);
+    private Store open(Residence residence) {
+        return open(storage, residence);
     }
 
-    private Store open(MemoryStorage storage, Residence residence, Ablation ablation) {
+    private Store open(MemoryStorage storage, Residence residence) {
         StoreIdentity identity = new StoreIdentity("test", TestStore.identity(1).devicePublicKey(), residence);
-        return Store.open(storage, identity, new TestStore.TestClock(), TestStore.randomness(++opened), ablation);
+        return Store.open(storage, identity, new TestStore.TestClock(), TestStore.randomness(++opened));
     }
 
     private static void insert(Store store, String document) {
@@ -84,12 +85,12 @@ class OpeningTest {
     @Test
     void at_its_place_a_store_stays_what_it_was_and_gets_a_new_mark_before_it_is_written() {
         Place place = new Place("here");
-        Store first = open(place, Ablation.NONE);
+        Store first = open(place);
         StoreId id = first.storeId();
         first.close();
         assertThat(place.marks).containsExactly("here1");
         for (int i = 2; i < 5; i++) {
-            try (Store again = open(place, Ablation.NONE)) {
+            try (Store again = open(place)) {
                 assertThat(again.storeId()).isEqualTo(id);
                 assertThat(place.made).as("reading changes nothing").isEqualTo(i - 1);
                 insert(again, "a" + i);
@@ -105,14 +106,14 @@ class OpeningTest {
     @Test
     void an_older_state_that_is_put_back_over_a_newer_one_is_another_store() {
         Place place = new Place("here");
-        open(place, Ablation.NONE).close();
+        open(place).close();
         MemoryStorage backup = storage.fork();
         StoreId id;
-        try (Store store = open(place, Ablation.NONE)) {
+        try (Store store = open(place)) {
             id = store.storeId();
             insert(store, "a");
         }
-        try (Store restored = open(backup, place, Ablation.NONE)) {
+        try (Store restored = open(backup, place)) {
             assertThat(restored.storeId()).isNotEqualTo(id);
         }
     }
@@ -120,7 +121,7 @@ class OpeningTest {
     @Test
     void elsewhere_it_is_another_store_with_another_actor_and_no_stubs_and_all_its_documents() {
         StoreId before;
-        try (Store store = open(new Place("here"), Ablation.NONE)) {
+        try (Store store = open(new Place("here"))) {
             before = store.storeId();
             insert(store, "a");
             insert(store, "b");
@@ -128,7 +129,7 @@ class OpeningTest {
             transaction.evict(CARS, id("b"));
             write(store, transaction.seal());
         }
-        try (Store store = open(new Place("there"), Ablation.NONE)) {
+        try (Store store = open(new Place("there"))) {
             assertThat(store.storeId()).isNotEqualTo(before);
             insert(store, "c");
             Record old = store.head().record(TestStore.key("a"));
@@ -151,21 +152,22 @@ class OpeningTest {
 
     @Test
     void a_store_that_never_had_a_mark_takes_one_and_stays_what_it_was() {
-        Store unmarked = open(Residence.UNKNOWN, Ablation.NONE);
+        Store unmarked = open(Residence.UNKNOWN);
         StoreId id = unmarked.storeId();
         unmarked.close();
-        open(new Place("here"), Ablation.NONE).close();
-        try (Store elsewhere = open(new Place("there"), Ablation.of(Ablation.Switch.NOCOPY))) {
+        open(new Place("here")).close();
+        try (Tuning.Scope broken = Ablation.NOCOPY.install();
+                Store elsewhere = open(new Place("there"))) {
             assertThat(elsewhere.storeId()).isEqualTo(id);
         }
-        try (Store again = open(new Place("there"), Ablation.NONE)) {
+        try (Store again = open(new Place("there"))) {
             assertThat(again.storeId()).as("its mark was settled there").isNotEqualTo(id);
         }
     }
 
     @Test
     void a_renewal_gives_a_running_store_another_id_and_actor() {
-        try (Store store = open(Residence.UNKNOWN, Ablation.NONE)) {
+        try (Store store = open(Residence.UNKNOWN)) {
             StoreId before = store.storeId();
             insert(store, "a");
             write(store, store.head().renewal());

@@ -5,7 +5,6 @@ import static io.ibid.core.store.TestStore.id;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
@@ -76,8 +75,7 @@ class PartsTest {
     }
 
     private static Store open(Storage storage) {
-        return Store.open(
-                storage, TestStore.identity(1), new TestStore.TestClock(), TestStore.randomness(1), Ablation.NONE);
+        return Store.open(storage, TestStore.identity(1), new TestStore.TestClock(), TestStore.randomness(1));
     }
 
     private static void write(Store store, Consumer<Transaction> statements) {

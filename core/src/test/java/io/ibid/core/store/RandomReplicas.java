@@ -7,7 +7,6 @@ import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.InitialContent;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
@@ -61,7 +60,7 @@ public final class RandomReplicas {
             commits.set(replica, commit);
             if (random.nextInt(3) == 0) {
                 Document other = documents.get(random.nextInt(documents.size()));
-                documents.get(replica).merge(other.extract(Known.NOTHING), commit, Ablation.NONE);
+                documents.get(replica).merge(other.extract(Known.NOTHING), commit);
             } else {
                 write(documents.get(replica), replica, commit);
             }
@@ -70,7 +69,7 @@ public final class RandomReplicas {
 
     private void write(Document document, int replica, long commit) {
         hlc = Math.max(hlc + 1 + random.nextInt(3), document.vv().maxHlc() + 1);
-        Edit edit = document.edit(new Dot(hlc, new Actor(replica + 1, 7)), Ablation.NONE);
+        Edit edit = document.edit(new Dot(hlc, new Actor(replica + 1, 7)));
         int kind = random.nextInt(12);
         if (kind == 0 && document.isBlank()) {
             InitialContent content = new InitialContent();
@@ -86,7 +85,7 @@ public final class RandomReplicas {
         }
         document.stamp(commit);
         if (random.nextInt(8) == 0) {
-            document.reapTombs(0, random.nextInt(3), Ablation.NONE);
+            document.reapTombs(0, random.nextInt(3));
         }
     }
 

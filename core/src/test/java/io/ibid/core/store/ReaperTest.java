@@ -6,7 +6,6 @@ import static io.ibid.core.store.TestStore.key;
 import static io.ibid.core.store.TestStore.set;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.CommitChain;
@@ -205,13 +204,13 @@ class ReaperTest {
     @Test
     void a_reopened_store_remembers_what_it_has_reaped() {
         MemoryStorage storage = new MemoryStorage();
-        TestStore store = new TestStore(1, storage, Ablation.NONE);
+        TestStore store = new TestStore(1, storage);
         store.upsert("{\"_id\":\"x\"}");
         long deleted = store.delete("x");
         store.clock.nowMs += 2 * TTL_MS;
         walk(store, rule(10), ALL, 0);
         store.store.close();
-        try (TestStore again = new TestStore(1, storage, Ablation.NONE);
+        try (TestStore again = new TestStore(1, storage);
                 Published published = again.store.published()) {
             assertThat(published.reapedSince(deleted - 1, null)).containsExactly(CARS);
             assertThat(published.reapedSince(deleted, null)).isEmpty();

@@ -10,7 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
@@ -229,7 +228,7 @@ class RetainedDocumentsTest {
                 Document kept = kept(key);
                 Document seen = witness.computeIfAbsent(key, first -> new Document());
                 if (!kept.isBlank()) {
-                    seen.merge(kept.extract(Known.NOTHING), 1, Ablation.NONE);
+                    seen.merge(kept.extract(Known.NOTHING), 1);
                     assertThat(json(key, kept)).isEqualTo(json(key, seen));
                 }
                 assertThat(kept.vv()).isEqualTo(seen.vv());
@@ -244,7 +243,7 @@ class RetainedDocumentsTest {
         try (Published now = store.store.published()) {
             for (Record record : new Record[] {now.record(key), now.retained().get(key)}) {
                 if (record != null) {
-                    document.merge(record.document().extract(Known.NOTHING), 1, Ablation.NONE);
+                    document.merge(record.document().extract(Known.NOTHING), 1);
                 }
             }
         }
@@ -252,6 +251,6 @@ class RetainedDocumentsTest {
     }
 
     private static String json(DocumentKey key, Document document) {
-        return TestStore.json(Record.of(key, document, Ablation.NONE).row());
+        return TestStore.json(Record.of(key, document).row());
     }
 }

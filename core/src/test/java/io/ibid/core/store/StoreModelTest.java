@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.MemoryStorage;
@@ -36,7 +35,7 @@ class StoreModelTest {
             RandomGenerator random =
                     RandomGeneratorFactory.of("L64X128MixRandom").create(seed);
             MemoryStorage storage = new MemoryStorage();
-            TestStore store = new TestStore(1, storage, Ablation.NONE);
+            TestStore store = new TestStore(1, storage);
             TreeMap<String, TreeMap<String, Value>> model = new TreeMap<>();
             for (int i = 0; i < 100; i++) {
                 List<Runnable> inModel = new ArrayList<>();
@@ -48,7 +47,7 @@ class StoreModelTest {
                 inModel.forEach(Runnable::run);
                 if (random.nextInt(10) == 0) {
                     store.store.close();
-                    store = new TestStore(1, storage, Ablation.NONE);
+                    store = new TestStore(1, storage);
                     store.clock.nowMs += random.nextInt(20_000) - 10_000;
                 }
                 List<String> expected = new ArrayList<>();
@@ -167,7 +166,7 @@ class StoreModelTest {
         assertThat(first.keySet()).isEqualTo(second.keySet());
         first.forEach((key, document) -> {
             assertThat(second.get(key).vv()).isEqualTo(document.vv());
-            assertThat(second.get(key).reading(Ablation.NONE)).isEqualTo(document.reading(Ablation.NONE));
+            assertThat(second.get(key).reading()).isEqualTo(document.reading());
         });
         assertThat(one.scan(CARS)).isEqualTo(other.scan(CARS));
     }

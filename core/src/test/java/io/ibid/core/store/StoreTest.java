@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.crdt.HybridClock;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Row;
@@ -41,8 +40,7 @@ import org.junit.jupiter.api.Test;
 class StoreTest {
 
     private static Store open(MemoryStorage storage, int device) {
-        return Store.open(
-                storage, TestStore.identity(device), new TestStore.TestClock(), TestStore.randomness(9), Ablation.NONE);
+        return Store.open(storage, TestStore.identity(device), new TestStore.TestClock(), TestStore.randomness(9));
     }
 
     private static void refused(Runnable call, ErrorCode code, String message) {
@@ -58,11 +56,11 @@ class StoreTest {
     @Test
     void a_store_is_found_again_as_it_was_left() {
         MemoryStorage storage = new MemoryStorage();
-        TestStore store = new TestStore(1, storage, Ablation.NONE);
+        TestStore store = new TestStore(1, storage);
         StoreId id = store.store.storeId();
         store.upsert("{\"_id\":\"x\",\"a\":1}");
         store.store.close();
-        TestStore again = new TestStore(1, storage, Ablation.NONE);
+        TestStore again = new TestStore(1, storage);
         assertThat(again.store.storeId()).isEqualTo(id);
         assertThat(again.store.head().commitId()).isEqualTo(1);
         assertThat(again.read("x")).isEqualTo("{\"_id\":\"x\",\"a\":1}");
@@ -100,7 +98,7 @@ class StoreTest {
         open(storage, 1).close();
         StoreIdentity other = new StoreIdentity("other", TestStore.identity(1).devicePublicKey());
         refused(
-                () -> Store.open(storage, other, new TestStore.TestClock(), TestStore.randomness(1), Ablation.NONE),
+                () -> Store.open(storage, other, new TestStore.TestClock(), TestStore.randomness(1)),
                 ErrorCode.VALIDATION,
                 "belongs to the database \"test\", not to \"other\"");
         storage.close();
@@ -109,13 +107,13 @@ class StoreTest {
     @Test
     void under_another_device_key_the_store_is_a_copy_with_an_id_and_an_actor_of_its_own() {
         MemoryStorage storage = new MemoryStorage();
-        TestStore original = new TestStore(1, storage, Ablation.NONE);
+        TestStore original = new TestStore(1, storage);
         original.upsert("{\"_id\":\"x\",\"a\":1}");
         original.upsert("{\"_id\":\"y\",\"a\":1}");
         original.evict("y");
         StoreId id = original.store.storeId();
         original.store.close();
-        TestStore copy = new TestStore(2, storage, Ablation.NONE);
+        TestStore copy = new TestStore(2, storage);
         assertThat(copy.store.storeId()).isNotEqualTo(id);
         copy.update("x", set("a", "2"));
         assertThat(copy.record("x").vv().size()).isEqualTo(2);
@@ -140,13 +138,13 @@ class StoreTest {
     @Test
     void a_clock_that_jumped_back_over_a_restart_issues_no_dot_twice() {
         MemoryStorage storage = new MemoryStorage();
-        TestStore store = new TestStore(1, storage, Ablation.NONE);
+        TestStore store = new TestStore(1, storage);
         store.upsert("{\"_id\":\"x\",\"a\":1}");
         store.clock.nowMs += 5_000;
         store.upsert("{\"_id\":\"y\",\"a\":1}");
         long last = store.record("y").vv().maxHlc();
         store.store.close();
-        TestStore again = new TestStore(1, storage, Ablation.NONE);
+        TestStore again = new TestStore(1, storage);
         again.clock.nowMs -= 300_000;
         again.upsert("{\"_id\":\"z\",\"a\":1}");
         assertThat(again.record("z").vv().maxHlc()).isGreaterThan(last);

@@ -2,7 +2,6 @@ package io.ibid.core.store;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.IndexShape;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Row;
@@ -42,21 +41,15 @@ public final class TestStore implements AutoCloseable {
     final MemoryStorage storage;
     final TestClock clock = new TestClock();
     public final Store store;
-    final Ablation ablation;
     WriteSettings settings = WriteSettings.STANDARD;
 
     public TestStore(int device) {
-        this(device, new MemoryStorage(), Ablation.NONE);
+        this(device, new MemoryStorage());
     }
 
-    TestStore(int device, Ablation ablation) {
-        this(device, new MemoryStorage(), ablation);
-    }
-
-    TestStore(int device, MemoryStorage storage, Ablation ablation) {
+    TestStore(int device, MemoryStorage storage) {
         this.storage = storage;
-        this.ablation = ablation;
-        this.store = Store.open(storage, identity(device), clock, randomness(device), ablation);
+        this.store = Store.open(storage, identity(device), clock, randomness(device));
     }
 
     static StoreIdentity identity(int device) {

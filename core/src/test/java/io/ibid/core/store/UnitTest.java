@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
@@ -23,6 +22,8 @@ import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
@@ -135,7 +136,8 @@ class UnitTest {
 
     @Test
     void without_floors_a_partial_document_would_be_taken() {
-        try (TestStore careless = new TestStore(3, Ablation.of(Ablation.Switch.NOFLOOR))) {
+        try (Tuning.Scope broken = Ablation.NOFLOOR.install();
+                TestStore careless = new TestStore(3)) {
             sender.upsert("{\"_id\":\"a\",\"v\":1,\"w\":1}");
             sender.update("a", set("v", "2"));
             TestUnit.pull(careless, TestUnit.since(sender, 1));

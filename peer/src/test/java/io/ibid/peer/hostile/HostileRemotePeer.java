@@ -7,7 +7,6 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.FrameReader;
@@ -176,7 +175,7 @@ final class HostileRemotePeer implements AutoCloseable {
     /** A new document with one field, written by the actor at that time. */
     static Delta insert(long hlc, Actor actor, Value value) {
         Document blank = new Document();
-        Edit edit = blank.edit(new Dot(hlc, actor), Ablation.NONE);
+        Edit edit = blank.edit(new Dot(hlc, actor));
         edit.insert(false);
         edit.set(Path.of("v"), value);
         return edit.delta();

@@ -77,8 +77,7 @@ final class SimulatedLeader implements SimulatedNetwork.Port {
         SyncConfig sync = SyncConfig.of(SimulatedPeer.DATABASE, PeerKey.of(key), true);
         runningJobs++;
         try {
-            database = new Database(
-                    env, new DatabaseConfig(identity, run.ablation(), new Parameters(true, new TreeMap<>()), sync));
+            database = new Database(env, new DatabaseConfig(identity, new Parameters(true, new TreeMap<>()), sync));
         } finally {
             runningJobs--;
         }

@@ -108,7 +108,7 @@ public final class SimulatedServer {
 
     private final class Life {
         private final ServerProcess process = new ServerProcess(run.time(), run.random());
-        private final Replication protocol = new Replication(name, this::append, process, process, run.ablation());
+        private final Replication protocol = new Replication(name, this::append, process, process);
         private @Nullable SimulatedLeader leader;
         private long nextOffset;
         private boolean isFetching;

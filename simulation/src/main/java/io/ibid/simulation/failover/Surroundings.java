@@ -1,6 +1,5 @@
 package io.ibid.simulation.failover;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.SplittableRandom;
@@ -15,7 +14,6 @@ public record Surroundings(
         SplittableRandom random,
         SimulatedLog log,
         SimulatedNetwork network,
-        Ablation ablation,
         long batchBytes,
         Events events) {
 

@@ -1,7 +1,7 @@
 package io.ibid.simulation.kernel;
 
-import io.ibid.core.error.Ablation;
-import io.ibid.core.error.Ablation.Switch;
+import io.ibid.core.threshold.Ablation;
+import io.ibid.simulation.machine.RunTuning;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.Map;
@@ -13,26 +13,26 @@ public final class Histories {
     private static final int REPLICAS_MIN = 3;
 
     /** The rules of the kernel, and what makes each matter often. */
-    private static final Map<Switch, History.Action> FAVOURITES =
+    private static final Map<Ablation, History.Action> FAVOURITES =
             Collections.unmodifiableMap(new EnumMap<>(Map.ofEntries(
-                    Map.entry(Switch.LWWDROP, History.Action.TRANSACTION),
-                    Map.entry(Switch.NOFLOOR, History.Action.SEND),
-                    Map.entry(Switch.NOREAP, History.Action.REAP),
-                    Map.entry(Switch.AMNESIA, History.Action.EVICT),
-                    Map.entry(Switch.NOZERO, History.Action.TRANSACTION),
-                    Map.entry(Switch.NOMEM, History.Action.TRANSACTION),
-                    Map.entry(Switch.EXISTUPD, History.Action.INITIAL),
-                    Map.entry(Switch.HIDEINSERT, History.Action.EVICT),
-                    Map.entry(Switch.INITDOT, History.Action.INITIAL),
-                    Map.entry(Switch.INITUNDEL, History.Action.INITIAL),
-                    Map.entry(Switch.INITZERO, History.Action.INITIAL),
-                    Map.entry(Switch.ONETYPE, History.Action.TRANSACTION),
-                    Map.entry(Switch.ARRIVAL, History.Action.TRANSACTION))));
+                    Map.entry(Ablation.LWWDROP, History.Action.TRANSACTION),
+                    Map.entry(Ablation.NOFLOOR, History.Action.SEND),
+                    Map.entry(Ablation.NOREAP, History.Action.REAP),
+                    Map.entry(Ablation.AMNESIA, History.Action.EVICT),
+                    Map.entry(Ablation.NOZERO, History.Action.TRANSACTION),
+                    Map.entry(Ablation.NOMEM, History.Action.TRANSACTION),
+                    Map.entry(Ablation.EXISTUPD, History.Action.INITIAL),
+                    Map.entry(Ablation.HIDEINSERT, History.Action.EVICT),
+                    Map.entry(Ablation.INITDOT, History.Action.INITIAL),
+                    Map.entry(Ablation.INITUNDEL, History.Action.INITIAL),
+                    Map.entry(Ablation.INITZERO, History.Action.INITIAL),
+                    Map.entry(Ablation.ONETYPE, History.Action.TRANSACTION),
+                    Map.entry(Ablation.ARRIVAL, History.Action.TRANSACTION))));
 
     private Histories() {}
 
     /** The rules whose absence shows in a single document. */
-    public static Set<Switch> rules() {
+    public static Set<Ablation> rules() {
         return FAVOURITES.keySet();
     }
 
@@ -53,17 +53,15 @@ public final class Histories {
 
     /** The history of a seed: three to five replicas, and each time something else five times as often as usual. */
     static History run(long seed, Ablation ablation) {
-        History history = new History(seed, ablation, REPLICAS_MIN + (int) Math.floorMod(seed, 3L));
-        history.runRandomHistory(favourite(seed, ablation));
-        return history;
+        return RunTuning.run(ablation, () -> {
+            History history = new History(seed, REPLICAS_MIN + (int) Math.floorMod(seed, 3L));
+            history.runRandomHistory(favourite(seed, ablation));
+            return history;
+        });
     }
 
     private static History.Action favourite(long seed, Ablation ablation) {
         History.Action[] actions = History.Action.values();
-        return ablation.switches().stream()
-                .filter(FAVOURITES::containsKey)
-                .map(FAVOURITES::get)
-                .findFirst()
-                .orElse(actions[(int) Math.floorMod(seed, (long) actions.length)]);
+        return FAVOURITES.getOrDefault(ablation, actions[(int) Math.floorMod(seed, (long) actions.length)]);
     }
 }

@@ -14,7 +14,7 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -33,7 +33,6 @@ final class History {
     record Packet(Replica sender, BitSet known, Delta delta) {}
 
     final Random random;
-    final Ablation ablation;
     final List<Event> events = new ArrayList<>();
     final List<Replica> replicas = new ArrayList<>();
     final List<List<Statement.Write>> seeds = new ArrayList<>();
@@ -52,9 +51,8 @@ final class History {
 
     private final Integer[] initialEvents = new Integer[2];
 
-    History(long seed, Ablation ablation, int replicaCount) {
+    History(long seed, int replicaCount) {
         this.random = new Random(seed);
-        this.ablation = ablation;
         seeds.add(List.of(set("a", "seed0"), restart("c", 0)));
         seeds.add(List.of(set("a", "seed1"), restart("c", 0)));
         for (int i = 0; i < replicaCount; i++) {
@@ -90,7 +88,7 @@ final class History {
     /** What the other side gets, which must be what was sent. (One slot for all types has no encoding.) */
     Delta throughCodec(Delta delta) {
         deltas.add(delta);
-        if (ablation.has(Ablation.Switch.ONETYPE)) {
+        if (Ablation.ONETYPE.isOn()) {
             return delta;
         }
         byte[] bytes = DeltaCodec.encode(delta);

@@ -14,7 +14,6 @@ import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.MergeOutcome;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.SlotKey;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
@@ -61,7 +60,7 @@ final class Replica {
     }
 
     Shown shown() {
-        return Shown.of(document.reading(history.ablation));
+        return Shown.of(document.reading());
     }
 
     boolean visible() {
@@ -72,8 +71,7 @@ final class Replica {
 
     /** Merges the kept copy back, so that the replica can write under the same actor. */
     private void resumeFromCopy() {
-        if (kept != null
-                && document.merge(kept.document(), commit + 1, history.ablation).changed()) {
+        if (kept != null && document.merge(kept.document(), commit + 1).changed()) {
             commit++;
             known.or(kept.known());
             history.check(this);
@@ -82,7 +80,7 @@ final class Replica {
     }
 
     private Dot nextDot() {
-        if (Authorship.needsNewActor(document.vv(), actor, stub, history.ablation)) {
+        if (Authorship.needsNewActor(document.vv(), actor, stub)) {
             actor = actor.successor();
             stub = 0;
             kept = null;
@@ -95,7 +93,7 @@ final class Replica {
     void run(Statement... statements) {
         resumeFromCopy();
         Document before = document.copy();
-        Edit edit = document.edit(nextDot(), history.ablation);
+        Edit edit = document.edit(nextDot());
         Event event = new Event(history.events.size(), edit.dot(), (BitSet) known.clone());
         for (Statement statement : statements) {
             run(statement, edit, event);
@@ -165,7 +163,7 @@ final class Replica {
                 event.count(path, FieldType.PN_COUNTER, amount);
             }
             case Statement.PnSet(Path path, Value number) -> {
-                Field field = document.reading(history.ablation).field(path);
+                Field field = document.reading().field(path);
                 Node seen = field == null ? null : field.variant(FieldType.PN_COUNTER);
                 edit.pnSet(path, number);
                 event.count(
@@ -190,9 +188,9 @@ final class Replica {
     /** Where nothing was shown, an INSERT reads back what it wrote and nothing else. */
     private void requireFresh(List<Statement.Write> writes) {
         Document alone = new Document();
-        Edit edit = alone.edit(new Dot(1, actor), Ablation.NONE);
+        Edit edit = alone.edit(new Dot(1, actor));
         writes.forEach(write -> write(write, edit, new Event(0, edit.dot(), new BitSet())));
-        if (!shown().document().equals(Shown.of(alone.reading(Ablation.NONE)).document())) {
+        if (!shown().document().equals(Shown.of(alone.reading()).document())) {
             history.violation("an insert where nothing was shown reads back " + shown().document());
         }
     }
@@ -207,7 +205,7 @@ final class Replica {
     /** Inserts the seed as it was at the beginning of time; the event is the same for all who do. */
     void initial(int seed) {
         Document before = document.copy();
-        Edit edit = document.edit(nextDot(), history.ablation);
+        Edit edit = document.edit(nextDot());
         InitialContent content = new InitialContent();
         history.seeds.get(seed).forEach(write -> {
             switch (write) {
@@ -232,10 +230,10 @@ final class Replica {
     /** What a commit does: the change, merged into what was there, must make what was edited. */
     private void seal(Document before, Delta delta) {
         document.stamp(commit);
-        if (!before.applicable(delta, Ablation.NONE)) {
+        if (!before.applicable(delta)) {
             history.violation("a local change does not fit its own base");
         }
-        before.merge(history.throughCodec(delta), commit, history.ablation);
+        before.merge(history.throughCodec(delta), commit);
         if (!Same.everything(before, document)) {
             history.violation("a change makes " + before + " of what was edited to " + document);
         }
@@ -257,7 +255,7 @@ final class Replica {
     }
 
     void reap(int keep) {
-        document.reapTombs(Long.MAX_VALUE, keep, history.ablation);
+        document.reapTombs(Long.MAX_VALUE, keep);
         history.check(this);
     }
 
@@ -268,12 +266,12 @@ final class Replica {
         }
         List<Delta> offers = new ArrayList<>();
         offers.add(other.document.extract(new Known.ByVector(document.vv())));
-        if (!document.applicable(offers.get(0), Ablation.NONE)) {
+        if (!document.applicable(offers.get(0))) {
             history.violation("the floor of a delta by vector fails");
         }
         if (tokens.containsKey(other.number)) {
             offers.add(other.document.extract(new Known.ByCommit(tokens.get(other.number))));
-            if (!document.applicable(offers.get(1), Ablation.NONE)) {
+            if (!document.applicable(offers.get(1))) {
                 history.violation("the floor of a delta since a valid token fails");
             }
         }
@@ -281,9 +279,9 @@ final class Replica {
         List<Document> results = new ArrayList<>();
         boolean news = false;
         for (Delta offer : offers) {
-            if (document.applicable(offer, history.ablation)) {
+            if (document.applicable(offer)) {
                 Document result = document.copy();
-                MergeOutcome outcome = result.merge(history.throughCodec(offer), commit + 1, history.ablation);
+                MergeOutcome outcome = result.merge(history.throughCodec(offer), commit + 1);
                 news |= outcome.changed();
                 results.add(result);
                 checkOutcome(other, result, outcome);
@@ -318,12 +316,12 @@ final class Replica {
 
     /** Takes one delta that was made at some time for somebody; asks its author again if the floor refuses it. */
     void receive(History.Packet packet) {
-        if (!document.applicable(packet.delta(), history.ablation)) {
+        if (!document.applicable(packet.delta())) {
             history.refusals++;
             pull(packet.sender());
             return;
         }
-        if (document.merge(packet.delta(), commit + 1, history.ablation).changed()) {
+        if (document.merge(packet.delta(), commit + 1).changed()) {
             commit++;
         }
         known.or(packet.known());

@@ -3,8 +3,6 @@ package io.ibid.simulation.machine;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.Ablation;
-import io.ibid.core.error.Ablation.Switch;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
@@ -19,6 +17,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,7 +36,6 @@ import org.jspecify.annotations.Nullable;
  * and the permissions of one process. One thread.
  */
 final class InjectedFaults implements Interceptor {
-    private final Ablation ablation;
     private final Timers timers;
     private final Writer writer;
 
@@ -49,21 +47,20 @@ final class InjectedFaults implements Interceptor {
 
     private record Version(StoreId sender, DocumentKey key, VersionVector vector) {}
 
-    InjectedFaults(Ablation ablation, Timers timers, Writer writer) {
-        this.ablation = ablation;
+    InjectedFaults(Timers timers, Writer writer) {
         this.timers = timers;
         this.writer = writer;
     }
 
     /** NOPERM and NOWRITE: remote peers may read, or write, every document. */
-    static Permissions weaken(Permissions permissions, Ablation ablation) {
-        if (!ablation.has(Switch.NOPERM) && !ablation.has(Switch.NOWRITE)) {
+    static Permissions weaken(Permissions permissions) {
+        if (!Ablation.NOPERM.isOn() && !Ablation.NOWRITE.isOn()) {
             return permissions;
         }
         Value.Struct all = Permissions.ALL.toValue();
         return Permissions.parse(Value.Struct.builder()
-                .put("read", (ablation.has(Switch.NOPERM) ? all : permissions.toValue()).get("read"))
-                .put("write", (ablation.has(Switch.NOWRITE) ? all : permissions.toValue()).get("write"))
+                .put("read", (Ablation.NOPERM.isOn() ? all : permissions.toValue()).get("read"))
+                .put("write", (Ablation.NOWRITE.isOn() ? all : permissions.toValue()).get("write"))
                 .build());
     }
 
@@ -78,15 +75,15 @@ final class InjectedFaults implements Interceptor {
             return message;
         }
         StoreId sender = senders.get(session);
-        if (ablation.has(Switch.PROGRESSIVE)) {
+        if (Ablation.PROGRESSIVE.isOn()) {
             commitAtOnce(sender, chunk);
         }
-        if (ablation.has(Switch.SPLITLANE) && chunk.lane() > 0) {
+        if (Ablation.SPLITLANE.isOn() && chunk.lane() > 0) {
             chunk.entries()
                     .forEach(entry -> backfilled.add(
                             new Version(sender, entry.key(), entry.delta().vv())));
         }
-        return ablation.has(Switch.LAZYLOST) ? withoutDigests(chunk) : chunk;
+        return Ablation.LAZYLOST.isOn() ? withoutDigests(chunk) : chunk;
     }
 
     private void commitAtOnce(StoreId sender, Message.Chunk chunk) {
@@ -114,10 +111,9 @@ final class InjectedFaults implements Interceptor {
     @Override
     public @Nullable Message outbound(SessionContext session, Message message) {
         return switch (message) {
-            case Message.Forget forget when ablation.has(Switch.NOFORGET) -> null;
-            case Message.Resume resume
-            when ablation.has(Switch.NOFORGET) -> with(resume, List.of(), resume.backfills());
-            case Message.Resume resume when ablation.has(Switch.NEEDLOST) -> withoutNeeded(resume);
+            case Message.Forget forget when Ablation.NOFORGET.isOn() -> null;
+            case Message.Resume resume when Ablation.NOFORGET.isOn() -> with(resume, List.of(), resume.backfills());
+            case Message.Resume resume when Ablation.NEEDLOST.isOn() -> withoutNeeded(resume);
             default -> message;
         };
     }
@@ -140,13 +136,13 @@ final class InjectedFaults implements Interceptor {
 
     @Override
     public Writer wrap(Writer real) {
-        if (ablation.has(Switch.EARLYACK)) {
+        if (Ablation.EARLYACK.isOn()) {
             return this::reportBeforeFsync;
-        } else if (ablation.has(Switch.TOKENAHEAD)) {
+        } else if (Ablation.TOKENAHEAD.isOn()) {
             return inTwoCommits((head, unit) -> head.beside(unit.sidePuts()));
-        } else if (ablation.has(Switch.HALFUNIT)) {
+        } else if (Ablation.HALFUNIT.isOn()) {
             return inTwoCommits((head, unit) -> head.unit(part(unit, (position, entry) -> position % 2 == 1)));
-        } else if (ablation.has(Switch.SPLITLANE)) {
+        } else if (Ablation.SPLITLANE.isOn()) {
             return inTwoCommits((head, unit) ->
                     head.unit(part(unit, (position, entry) -> wasBackfilled(unit.sender(), entry))));
         }

@@ -12,7 +12,6 @@ import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
@@ -29,6 +28,7 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
@@ -59,7 +59,6 @@ public final class SimulatedPeer {
     private final int number;
     private final boolean isServer;
     private final String databaseId;
-    private final Ablation ablation;
     private final Machine machine;
     private final byte[] key = new byte[PeerKey.LENGTH];
     private long skewMs;
@@ -101,7 +100,6 @@ public final class SimulatedPeer {
             VirtualTime time,
             SimulatedNetwork network,
             Machine machine,
-            Ablation ablation,
             SplittableRandom random,
             int number,
             boolean isServer,
@@ -113,7 +111,6 @@ public final class SimulatedPeer {
         this.isServer = isServer;
         this.databaseId = databaseId;
         this.address = ADDRESS + number;
-        this.ablation = ablation;
         this.machine = machine;
         key[0] = 2;
         key[PeerKey.LENGTH - 2] = (byte) (number >> 8);
@@ -222,7 +219,7 @@ public final class SimulatedPeer {
     private Grant weakened(Grant given, Permissions permissions) {
         return new Grant(
                 given.userId(),
-                InjectedFaults.weaken(permissions, ablation),
+                InjectedFaults.weaken(permissions),
                 given.metadata(),
                 given.isServer(),
                 given.issuedAtMs(),
@@ -302,7 +299,6 @@ public final class SimulatedPeer {
                     env,
                     new DatabaseConfig(
                             new StoreIdentity(databaseId, key, residence()),
-                            ablation,
                             new Parameters(isServer, parameters),
                             config));
             database.sync().verifySkippedSessions();
@@ -311,8 +307,8 @@ public final class SimulatedPeer {
             }
             applyLogin();
             List<Interceptor> interceptors = new ArrayList<>(List.of(release.mask(), interceptor.get()));
-            if (!ablation.switches().isEmpty()) {
-                interceptors.add(new InjectedFaults(ablation, this, database.writer()));
+            if (Ablation.current() != Ablation.NONE) {
+                interceptors.add(new InjectedFaults(this, database.writer()));
             }
             database.sync().intercept(new Interceptors(interceptors));
         }
@@ -367,7 +363,7 @@ public final class SimulatedPeer {
 
         /** Sets the sync scopes. With NOSCOPE the database never learns of them, while the oracles still expect them to hold. */
         public void restrictTo(SyncScopes scopes) {
-            if (!ablation.has(Ablation.Switch.NOSCOPE)) {
+            if (!Ablation.NOSCOPE.isOn()) {
                 database.sync().restrictTo(scopes);
             }
         }

@@ -8,7 +8,6 @@ import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
@@ -24,8 +23,10 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.population.SimulatedQuery;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -146,7 +147,10 @@ public final class Oracle {
                     known.put(write.key(), before);
                     Dot dot = Written.newDot(before, write.delta().vv());
                     guarantees.written(peer, write.key(), head.record(write.key()), write.delta());
-                    truth.computeIfAbsent(write.key(), fresh -> new Document()).merge(write.delta(), 1, Ablation.NONE);
+                    RunTuning.run(
+                            Ablation.NONE,
+                            () -> truth.computeIfAbsent(write.key(), fresh -> new Document())
+                                    .merge(write.delta(), 1));
                     boolean deletes = Written.isDeletion(write.delta());
                     if (deletes) {
                         deleted.add(write.key());

@@ -1,7 +1,7 @@
 package io.ibid.simulation.scenario;
 
-import io.ibid.core.error.Ablation.Switch;
 import io.ibid.core.settings.SyncScope;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.Topology;
@@ -17,8 +17,13 @@ import java.util.TreeSet;
  * Peer 0 is a server, peer 1 backfills.
  */
 final class BackfillScenarios {
-    static final Set<Switch> RULES = Collections.unmodifiableSet(EnumSet.of(
-            Switch.TAGCUT, Switch.NEEDLOST, Switch.SPLITBACKFILL, Switch.PROGLANE, Switch.PROGMULTI, Switch.DIRTYCUT));
+    static final Set<Ablation> RULES = Collections.unmodifiableSet(EnumSet.of(
+            Ablation.TAGCUT,
+            Ablation.NEEDLOST,
+            Ablation.SPLITBACKFILL,
+            Ablation.PROGLANE,
+            Ablation.PROGMULTI,
+            Ablation.DIRTYCUT));
 
     private static final String OTHER = "b";
     private static final SimulatedQuery ALL = SimulatedQuery.whole(Stage.COLLECTION);
@@ -28,7 +33,7 @@ final class BackfillScenarios {
 
     private BackfillScenarios() {}
 
-    static Population population(Switch rule) {
+    static Population population(Ablation rule) {
         SortedSet<SimulatedQuery> both = new TreeSet<>(List.of(ALL, ALL_OTHERS));
         SortedSet<SimulatedQuery> one = new TreeSet<>(List.of(ALL));
         SortedSet<SimulatedQuery> some = new TreeSet<>(List.of(SOME, ALL_OTHERS));

@@ -1,7 +1,6 @@
 package io.ibid.simulation.scenario;
 
-import io.ibid.core.error.Ablation;
-import io.ibid.core.error.Ablation.Switch;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.Population.Spread;
@@ -38,24 +37,22 @@ public final class Bias {
     }
 
     /**
-     * The run of a seed in which certain rules matter.
+     * The run of a seed in which a rule matters.
      *
-     * @param rules those
-     * @param ablation those to leave out
+     * @param ablation that rule, to leave it out; otherwise NONE
      */
-    public static RunPlan plan(long seed, int peers, Ablation rules, Ablation ablation) {
-        for (Switch rule : rules.switches()) {
-            Scenario schedule = Scenarios.of(rule);
-            if (schedule != null) {
-                return Scenarios.plan(seed, ablation, rule, schedule);
-            }
+    public static RunPlan plan(long seed, int peers, Ablation rule, Ablation ablation) {
+
+        Scenario schedule = Scenarios.of(rule);
+        if (schedule != null) {
+            return Scenarios.plan(seed, ablation, rule, schedule);
         }
         Bias bias = new Bias(new SplittableRandom(seed * 31 + 17), peers);
-        rules.switches().forEach(bias::favour);
+        bias.favour(rule);
         return bias.plan(seed, ablation);
     }
 
-    private void favour(Switch rule) {
+    private void favour(Ablation rule) {
         switch (rule) {
             case NODEPART, NOHELD -> {
                 shape = random.nextBoolean() ? Topology.STAR : Topology.TREE;

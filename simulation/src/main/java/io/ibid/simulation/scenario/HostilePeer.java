@@ -10,7 +10,6 @@ import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
@@ -122,7 +121,7 @@ final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Ha
     private static Delta document(long hlc, long value) {
         byte[] actor = new byte[Actor.LENGTH];
         actor[0] = 1;
-        Edit edit = new Document().edit(new Dot(hlc, Actor.of(actor)), Ablation.NONE);
+        Edit edit = new Document().edit(new Dot(hlc, Actor.of(actor)));
         edit.insert(false);
         edit.set(Path.of("v"), Value.of(value));
         return edit.delta();

@@ -1,7 +1,7 @@
 package io.ibid.simulation.scenario;
 
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.machine.Machine;
 import java.util.SplittableRandom;
 

@@ -1,6 +1,6 @@
 package io.ibid.simulation.scenario;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.SimulatedQuery;
 import io.ibid.simulation.population.Topology;

@@ -2,7 +2,6 @@ package io.ibid.simulation.scenario;
 
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
@@ -36,7 +35,7 @@ final class Replicas {
             }
         }
         MemoryStorage empty = new MemoryStorage();
-        open(empty, START_MS, stage.ablation()).close();
+        open(empty, START_MS).close();
         TreeMap<String, String> one = state(empty.fork(), START_MS + HOUR_MS, stage);
         TreeMap<String, String> other = state(empty.fork(), START_MS + 2 * HOUR_MS, stage);
         if (!one.equals(other)) {
@@ -45,7 +44,7 @@ final class Replicas {
         }
     }
 
-    private static Store open(MemoryStorage storage, long nowMs, Ablation ablation) {
+    private static Store open(MemoryStorage storage, long nowMs) {
         byte[] key = new byte[StoreIdentity.KEY_LENGTH];
         key[0] = 2;
         Clock clock = new Clock() {
@@ -71,12 +70,12 @@ final class Replicas {
                 return random.nextLong(bound);
             }
         };
-        return Store.open(storage, new StoreIdentity("replica", key), clock, randomness, ablation);
+        return Store.open(storage, new StoreIdentity("replica", key), clock, randomness);
     }
 
     /** What is there when all changes have been applied, but for what is per node. */
     private static TreeMap<String, String> state(MemoryStorage storage, long nowMs, Stage stage) {
-        try (Store store = open(storage, nowMs, stage.ablation())) {
+        try (Store store = open(storage, nowMs)) {
             for (Change.Local change : stage.log()) {
                 try (Commit commit = store.write(asRead(change))) {
                     if (commit != null) {

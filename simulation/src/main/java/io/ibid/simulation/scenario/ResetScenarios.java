@@ -1,6 +1,6 @@
 package io.ibid.simulation.scenario;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.machine.PowerCutStorage;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package io.ibid.simulation.scenario;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.sync.wire.Limits;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.simulation.machine.Machine;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * What one seed makes of a run. Each seed draws everything anew, so that many seeds together meet what no plan would have thought of.
  * Immutable.
  *
- * @param ablation rules to leave out
+ * @param ablation the rule to leave out
  * @param stepsMax how many things happen at most
  * @param absent peers that never come, to see whether it goes wrong without them too
  * @param schedule what happens instead of chance, where chance would hardly lead; null in most runs
@@ -130,7 +130,7 @@ public record RunPlan(
      * @param peers how many; 0: 10 to 30, and now and then only 3 to 9
      */
     public static RunPlan of(long seed, int peers, Ablation ablation) {
-        if (!ablation.switches().isEmpty()) {
+        if (ablation != Ablation.NONE) {
             return Bias.plan(seed, peers, ablation, ablation);
         }
         SplittableRandom random = new SplittableRandom(seed * 31 + 17);
@@ -197,7 +197,7 @@ public record RunPlan(
 
     /** In a quarter of the random runs, about half of the peers pass for an earlier release. */
     public Release release(int peer) {
-        if (schedule != null || !ablation.switches().isEmpty() || new SplittableRandom(seed * 59 + 3).nextInt(4) != 0) {
+        if (schedule != null || ablation != Ablation.NONE || new SplittableRandom(seed * 59 + 3).nextInt(4) != 0) {
             return Release.CURRENT;
         }
         return switch (new SplittableRandom(seed * 1_009 + peer).nextInt(4)) {

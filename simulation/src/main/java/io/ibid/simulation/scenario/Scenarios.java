@@ -1,8 +1,7 @@
 package io.ibid.simulation.scenario;
 
-import io.ibid.core.error.Ablation;
-import io.ibid.core.error.Ablation.Switch;
 import io.ibid.core.settings.SyncScope;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.oracle.Violation;
@@ -34,7 +33,7 @@ public final class Scenarios {
     private Scenarios() {}
 
     /** The schedule for runs without this rule; null where chance does. */
-    public static @Nullable Scenario of(Switch rule) {
+    public static @Nullable Scenario of(Ablation rule) {
         return switch (rule) {
             case NOECHO -> stage -> zombie(stage, false);
             case ECHOMEM -> stage -> zombie(stage, true);
@@ -64,17 +63,17 @@ public final class Scenarios {
     }
 
     /** The peers of the schedule for this rule. */
-    static Population population(Switch rule) {
-        if (rule == Switch.SAMEACK) {
+    static Population population(Ablation rule) {
+        if (rule == Ablation.SAMEACK) {
             return family();
         }
         if (BackfillScenarios.RULES.contains(rule)) {
             return BackfillScenarios.population(rule);
         }
-        if (rule == Switch.LAZYLOST) {
+        if (rule == Ablation.LAZYLOST) {
             return friends();
         }
-        boolean hasServer = rule != Switch.OLDTOKEN && rule != Switch.RECONCOUNT;
+        boolean hasServer = rule != Ablation.OLDTOKEN && rule != Ablation.RECONCOUNT;
         SortedSet<SimulatedQuery> all = new TreeSet<>(List.of(SimulatedQuery.whole(Stage.COLLECTION)));
         return new Population(
                 Topology.CHAIN,
@@ -165,7 +164,7 @@ public final class Scenarios {
     }
 
     /** The run of a rule's schedule. */
-    public static RunPlan plan(long seed, Ablation ablation, Switch rule, Scenario schedule) {
+    public static RunPlan plan(long seed, Ablation ablation, Ablation rule, Scenario schedule) {
         RunPlan plan = plan(seed, ablation, population(rule), schedule);
         return switch (rule) {
             case SAMEACK -> plan.with(plan.machine().withSlowDisks());

@@ -3,7 +3,6 @@ package io.ibid.simulation.scenario;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.settings.SyncScope;
@@ -45,7 +44,6 @@ public final class Stage {
     private static final int COMMITS_AHEAD = 100;
 
     private final Cluster cluster;
-    private final Ablation ablation;
     private final Oracle oracle;
     private final SplittableRandom random;
     /** All transactions, in the order in which they were decided. */
@@ -53,18 +51,13 @@ public final class Stage {
 
     private long written;
 
-    public Stage(Cluster cluster, Ablation ablation, Oracle oracle, SplittableRandom random) {
+    public Stage(Cluster cluster, Oracle oracle, SplittableRandom random) {
         this.cluster = cluster;
-        this.ablation = ablation;
         this.oracle = oracle;
         this.random = random;
     }
 
     /** The rules that are left out. */
-    Ablation ablation() {
-        return ablation;
-    }
-
     // ---- peers and links
 
     void start(int... numbers) {

@@ -2,8 +2,7 @@ package io.ibid.simulation.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
-import io.ibid.core.error.Ablation.Switch;
+import io.ibid.core.threshold.Ablation;
 import java.util.Arrays;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -24,13 +23,13 @@ class AblationTest {
     @EnumSource
     void a_pinned_history_is_right_with_all_rules_and_wrong_without_its_own(PinnedHistory history) {
         assertThat(history.play(Ablation.NONE).violations).isEmpty();
-        assertThat(history.play(Ablation.of(history.rule)).violations).isNotEmpty();
+        assertThat(history.play(history.rule).violations).isNotEmpty();
     }
 
     @ParameterizedTest
     @MethodSource("io.ibid.simulation.kernel.Histories#rules")
     @Tag("slow")
-    void random_histories_find_out_that_a_rule_is_missing(Switch rule) {
-        assertThat(Histories.violation(0, 1_000, Ablation.of(rule))).isNotNull();
+    void random_histories_find_out_that_a_rule_is_missing(Ablation rule) {
+        assertThat(Histories.violation(0, 1_000, rule)).isNotNull();
     }
 }

@@ -11,7 +11,6 @@ import static io.ibid.simulation.kernel.Statement.unset;
 import static io.ibid.simulation.kernel.Statement.update;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -231,7 +230,7 @@ class ConcurrencyTableTest {
     @ParameterizedTest
     @MethodSource("cases")
     void concurrent_statements_have_the_outcome_of_the_table(Case test) {
-        History history = new History(1, Ablation.NONE, 3);
+        History history = new History(1, 3);
         Row row = test.row();
         Replica a = history.replica(0);
         Replica b = history.replica(1);

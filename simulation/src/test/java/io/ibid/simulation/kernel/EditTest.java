@@ -13,7 +13,6 @@ import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.InitialContent;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
@@ -37,11 +36,11 @@ class EditTest {
     private long time = 1_000;
 
     private Edit edit() {
-        return document.edit(new Dot(++time, ACTOR), Ablation.NONE);
+        return document.edit(new Dot(++time, ACTOR));
     }
 
     private String shown() {
-        return ConcurrencyTableTest.describe(Shown.of(document.reading(Ablation.NONE)));
+        return ConcurrencyTableTest.describe(Shown.of(document.reading()));
     }
 
     private void insertMap(int fields) {
@@ -163,7 +162,7 @@ class EditTest {
         edit().pnSet(path("n"), Value.of(3));
         assertThat(shown()).isEqualTo("{n=3}");
         edit().pnIncrement(path("n"), Value.of(0.5));
-        assertThat(Objects.requireNonNull(document.reading(Ablation.NONE).root().field("n"))
+        assertThat(Objects.requireNonNull(document.reading().root().field("n"))
                         .shown()
                         .value())
                 .isEqualTo(Value.of(3.5));
@@ -210,7 +209,7 @@ class EditTest {
         document.stamp(1);
         assertThat(shown()).isEqualTo("{n=7, x=3}");
         Document other = new Document();
-        other.merge(edit.delta(), 1, Ablation.NONE);
+        other.merge(edit.delta(), 1);
         assertThat(Same.everything(other, document)).isTrue();
     }
 
@@ -245,8 +244,7 @@ class EditTest {
     @Test
     void an_event_that_is_not_later_than_what_it_has_seen_breaks_an_invariant() {
         insertMap(1);
-        assertThatThrownBy(() -> document.edit(new Dot(time, new Actor(0, 2)), Ablation.NONE))
-                .isInstanceOf(AssertionError.class);
+        assertThatThrownBy(() -> document.edit(new Dot(time, new Actor(0, 2)))).isInstanceOf(AssertionError.class);
     }
 
     @Test
@@ -255,12 +253,12 @@ class EditTest {
         VersionVector before = document.vv();
         Document base = document.copy();
         Dot dot = new Dot(++time, ACTOR);
-        document.edit(dot, Ablation.NONE).set(path("x"), Value.of(2));
+        document.edit(dot).set(path("x"), Value.of(2));
         Document copy = document.copy();
-        Edit resumed = copy.edit(dot, before, Ablation.NONE);
+        Edit resumed = copy.edit(dot, before);
         resumed.unset(path("m"), null);
         copy.stamp(2);
-        base.merge(resumed.delta(), 2, Ablation.NONE);
+        base.merge(resumed.delta(), 2);
         assertThat(Same.everything(base, copy)).isTrue();
         assertThat(shown()).isEqualTo("{m={f0=0, f1=1}, x=2}");
     }

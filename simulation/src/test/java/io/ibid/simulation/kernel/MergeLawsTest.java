@@ -12,7 +12,6 @@ import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.MergeOutcome;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -29,7 +28,7 @@ class MergeLawsTest {
 
     /** A history in the middle of its life: nobody has everything. */
     private static History history(int seed) {
-        History history = new History(seed, Ablation.NONE, 3);
+        History history = new History(seed, 3);
         history.runRandomSteps(History.Action.values()[seed % History.Action.values().length]);
         return history;
     }
@@ -37,8 +36,8 @@ class MergeLawsTest {
     private static Document join(Document into, Document from, Known known) {
         Document joined = into.copy();
         Delta delta = from.extract(known);
-        assertThat(joined.applicable(delta, Ablation.NONE)).isTrue();
-        joined.merge(delta, 1_000, Ablation.NONE);
+        assertThat(joined.applicable(delta)).isTrue();
+        joined.merge(delta, 1_000);
         return joined;
     }
 
@@ -111,10 +110,10 @@ class MergeLawsTest {
                 Collections.shuffle(deltas, random);
                 Document document = new Document();
                 for (Delta delta : deltas.subList(0, random.nextInt(deltas.size() + 1))) {
-                    if (document.applicable(delta, Ablation.NONE)) {
-                        document.merge(delta, 1, Ablation.NONE);
+                    if (document.applicable(delta)) {
+                        document.merge(delta, 1);
                     } else if (random.nextBoolean()) {
-                        document.merge(truth.extract(new Known.ByVector(document.vv())), 1, Ablation.NONE);
+                        document.merge(truth.extract(new Known.ByVector(document.vv())), 1);
                     }
                 }
                 for (Document other : results) {
@@ -142,7 +141,7 @@ class MergeLawsTest {
             Document a = history.replica(0).document;
             Document b = history.replica(1).document;
             Document reaped = a.copy();
-            reaped.reapTombs(Long.MAX_VALUE, 0, Ablation.NONE);
+            reaped.reapTombs(Long.MAX_VALUE, 0);
             assertThat(Same.state(reaped, a)).isTrue();
             assertThat(Same.state(join(b, reaped, new Known.ByVector(b.vv())), join(b, a)))
                     .as("seed %d", seed)
@@ -157,14 +156,14 @@ class MergeLawsTest {
     void two_cells_under_one_dot_end_the_same_everywhere_and_are_counted() {
         Dot dot = new Dot(5, new Actor(1, 1));
         Document a = new Document();
-        a.edit(dot, Ablation.NONE).set(path("x"), Value.of("a"));
+        a.edit(dot).set(path("x"), Value.of("a"));
         Document b = new Document();
-        b.edit(dot, Ablation.NONE).set(path("x"), Value.of("b"));
+        b.edit(dot).set(path("x"), Value.of("b"));
         // Something newer on each side, or neither would look at the other's delta.
-        a.edit(new Dot(6, new Actor(1, 2)), Ablation.NONE).set(path("y"), Value.of(1));
-        b.edit(new Dot(6, new Actor(1, 3)), Ablation.NONE).set(path("z"), Value.of(1));
+        a.edit(new Dot(6, new Actor(1, 2))).set(path("y"), Value.of(1));
+        b.edit(new Dot(6, new Actor(1, 3))).set(path("z"), Value.of(1));
         Document ab = a.copy();
-        assertThat(ab.merge(b.extract(Known.NOTHING), 1, Ablation.NONE)).isEqualTo(new MergeOutcome(true, true, 1));
+        assertThat(ab.merge(b.extract(Known.NOTHING), 1)).isEqualTo(new MergeOutcome(true, true, 1));
         assertThat(Same.state(ab, join(b, a))).isTrue();
         assertThat(ab.slots().get(new SlotKey(path("x"), FieldType.REGISTER)))
                 .isEqualTo(Slot.of(dot, new Cell.Register(Value.of("b"))));

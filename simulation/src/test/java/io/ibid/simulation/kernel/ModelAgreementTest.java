@@ -10,7 +10,6 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -68,7 +67,7 @@ class ModelAgreementTest {
                         Integer.parseInt(words[1]),
                         Long.parseLong(words[2]),
                         Arrays.asList(words).subList(3, words.length));
-            case "reap" -> store(words[1]).reapTombs(Long.MAX_VALUE, 0, Ablation.NONE);
+            case "reap" -> store(words[1]).reapTombs(Long.MAX_VALUE, 0);
             case "send" ->
                 assertThat(send(Integer.parseInt(words[1]), Integer.parseInt(words[2]), words[3]))
                         .as("%s: %s", history, line)
@@ -100,7 +99,7 @@ class ModelAgreementTest {
 
     private void write(int store, long time, List<String> writes) {
         Document document = stores.get(store);
-        Edit edit = document.edit(new Dot(time, actor(store)), Ablation.NONE);
+        Edit edit = document.edit(new Dot(time, actor(store)));
         for (String write : writes) {
             String[] parts = write.split(":", -1);
             switch (parts[0]) {
@@ -122,11 +121,11 @@ class ModelAgreementTest {
         Known known =
                 base.equals("vector") ? new Known.ByVector(receiver.vv()) : new Known.ByCommit(Long.parseLong(base));
         Delta delta = DeltaCodec.decode(DeltaCodec.encode(stores.get(from).extract(known)));
-        if (!receiver.applicable(delta, Ablation.NONE)) {
+        if (!receiver.applicable(delta)) {
             refused++;
             return "refused";
         }
-        if (!receiver.merge(delta, commits[to] + 1, Ablation.NONE).changed()) {
+        if (!receiver.merge(delta, commits[to] + 1).changed()) {
             return "known";
         }
         commits[to]++;
@@ -142,7 +141,7 @@ class ModelAgreementTest {
             text.append(' ').append(vv.actor(i).low() - 1).append(':').append(vv.hlc(i));
         }
         text.append(vv.isEmpty() ? " - values" : " values");
-        Value.Struct values = document.reading(Ablation.NONE).root().value();
+        Value.Struct values = document.reading().root().value();
         for (int i = 0; i < values.size(); i++) {
             text.append(' ').append(values.name(i)).append('=').append(Json.write(values.value(i)));
         }

@@ -10,15 +10,15 @@ import static io.ibid.simulation.kernel.Statement.update;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
-import io.ibid.core.error.Ablation.Switch;
+import io.ibid.core.threshold.Ablation;
+import io.ibid.simulation.machine.RunTuning;
 import java.util.BitSet;
 import java.util.function.Consumer;
 
 /** The smallest histories that we know of in which each rule matters: remove the rule, and the oracle objects. */
 @SuppressWarnings("ImmutableEnumChecker") // the scripts have no state
 enum PinnedHistory {
-    A_DELETE_THAT_HAS_SEEN_ONLY_THE_WINNER_MEETS_THE_LOSER(Switch.LWWDROP, history -> {
+    A_DELETE_THAT_HAS_SEEN_ONLY_THE_WINNER_MEETS_THE_LOSER(Ablation.LWWDROP, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         Replica c = history.replica(2);
@@ -34,7 +34,7 @@ enum PinnedHistory {
         b.pull(a);
     }),
 
-    A_DELTA_FOR_ANOTHER_RECEIVER_ARRIVES_WHERE_ITS_BASE_IS_MISSING(Switch.NOFLOOR, history -> {
+    A_DELTA_FOR_ANOTHER_RECEIVER_ARRIVES_WHERE_ITS_BASE_IS_MISSING(Ablation.NOFLOOR, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         a.run(insert(set("x", 1), set("y", 1)));
@@ -44,7 +44,7 @@ enum PinnedHistory {
         b.pull(a);
     }),
 
-    A_REMOVAL_IS_FORGOTTEN_BEFORE_EVERYBODY_HEARD_OF_IT(Switch.NOREAP, history -> {
+    A_REMOVAL_IS_FORGOTTEN_BEFORE_EVERYBODY_HEARD_OF_IT(Ablation.NOREAP, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         shared(history, set("x", 1), set("y", 1));
@@ -53,7 +53,7 @@ enum PinnedHistory {
         b.pull(a);
     }),
 
-    AN_ACTOR_WRITES_A_DOCUMENT_OF_WHICH_IT_HAS_FORGOTTEN_EVENTS(Switch.AMNESIA, history -> {
+    AN_ACTOR_WRITES_A_DOCUMENT_OF_WHICH_IT_HAS_FORGOTTEN_EVENTS(Ablation.AMNESIA, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         a.run(insert(set("x", 1)));
@@ -64,7 +64,7 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    TWO_OFFLINE_PEERS_COUNT_FOR_THE_FIRST_TIME(Switch.NOZERO, history -> {
+    TWO_OFFLINE_PEERS_COUNT_FOR_THE_FIRST_TIME(Ablation.NOZERO, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         shared(history, set("x", 1));
@@ -73,7 +73,7 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    COUNTING_GOES_ON_AFTER_A_RESTARTED_COUNTER_WAS_REMOVED(Switch.NOMEM, history -> {
+    COUNTING_GOES_ON_AFTER_A_RESTARTED_COUNTER_WAS_REMOVED(Ablation.NOMEM, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         shared(history, set("x", 1), restart("n", 3));
@@ -83,7 +83,7 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    AN_UPDATE_MEETS_A_DELETE(Switch.EXISTUPD, history -> {
+    AN_UPDATE_MEETS_A_DELETE(Ablation.EXISTUPD, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         shared(history, set("x", 1), set("y", 1));
@@ -92,7 +92,7 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    AN_INSERT_OVER_A_HUSK_THAT_IS_HIDDEN_HERE(Switch.HIDEINSERT, history -> {
+    AN_INSERT_OVER_A_HUSK_THAT_IS_HIDDEN_HERE(Ablation.HIDEINSERT, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         a.hidesHusks = true;
@@ -103,7 +103,7 @@ enum PinnedHistory {
         a.run(insert(set("k", 4)));
     }),
 
-    EQUAL_SEEDS_ON_TWO_PEERS_ARE_ONE_EVENT(Switch.INITDOT, history -> {
+    EQUAL_SEEDS_ON_TWO_PEERS_ARE_ONE_EVENT(Ablation.INITDOT, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         a.initial(0);
@@ -113,7 +113,7 @@ enum PinnedHistory {
         b.pull(a);
     }),
 
-    A_DELETED_SEED_STAYS_DELETED_AT_THE_NEXT_START(Switch.INITUNDEL, history -> {
+    A_DELETED_SEED_STAYS_DELETED_AT_THE_NEXT_START(Ablation.INITUNDEL, history -> {
         Replica a = history.replica(0);
         a.initial(0);
         a.run(delete());
@@ -121,7 +121,7 @@ enum PinnedHistory {
         a.initial(1);
     }),
 
-    SEEDS_OF_TWO_VERSIONS_HAVE_THE_SAME_COUNTER(Switch.INITZERO, history -> {
+    SEEDS_OF_TWO_VERSIONS_HAVE_THE_SAME_COUNTER(Ablation.INITZERO, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         a.initial(0);
@@ -131,13 +131,13 @@ enum PinnedHistory {
         a.pull(b);
     }),
 
-    COUNTING_UNDER_THE_NAME_OF_A_REGISTER(Switch.ONETYPE, history -> {
+    COUNTING_UNDER_THE_NAME_OF_A_REGISTER(Ablation.ONETYPE, history -> {
         Replica a = history.replica(0);
         a.run(insert(set("n", 10)));
         a.run(update(increment("n", 1)));
     }),
 
-    THE_EARLIER_OF_TWO_TYPES_ARRIVES_LATER(Switch.ARRIVAL, history -> {
+    THE_EARLIER_OF_TWO_TYPES_ARRIVES_LATER(Ablation.ARRIVAL, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
         Replica c = history.replica(2);
@@ -149,10 +149,10 @@ enum PinnedHistory {
         c.pull(b);
     });
 
-    final Switch rule;
+    final Ablation rule;
     private final Consumer<History> script;
 
-    PinnedHistory(Switch rule, Consumer<History> script) {
+    PinnedHistory(Ablation rule, Consumer<History> script) {
         this.rule = rule;
         this.script = script;
     }
@@ -165,9 +165,11 @@ enum PinnedHistory {
     }
 
     History play(Ablation ablation) {
-        History history = new History(1, ablation, 3);
-        script.accept(history);
-        history.settle();
-        return history;
+        return RunTuning.run(ablation, () -> {
+            History history = new History(1, 3);
+            script.accept(history);
+            history.settle();
+            return history;
+        });
     }
 }

@@ -2,7 +2,7 @@ package io.ibid.simulation.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 

@@ -13,7 +13,6 @@ import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Value;
 import org.junit.jupiter.api.Test;
@@ -28,23 +27,23 @@ class WorkedExampleTest {
     private final Document b = new Document();
 
     private static void join(Document into, Delta delta, long commit) {
-        assertThat(into.applicable(delta, Ablation.NONE)).isTrue();
-        into.merge(delta, commit, Ablation.NONE);
+        assertThat(into.applicable(delta)).isTrue();
+        into.merge(delta, commit);
     }
 
     private static String shown(Document document) {
-        return ConcurrencyTableTest.describe(Shown.of(document.reading(Ablation.NONE)));
+        return ConcurrencyTableTest.describe(Shown.of(document.reading()));
     }
 
     @Test
     void a_delete_meets_an_update() {
-        Edit insert = a.edit(new Dot(10, A), Ablation.NONE);
+        Edit insert = a.edit(new Dot(10, A));
         insert.insert(false);
         insert.set(path("color"), Value.of("red"));
         insert.set(path("seats"), Value.of(4));
         join(b, insert.delta(), 1);
-        a.edit(new Dot(20, A), Ablation.NONE).set(path("color"), Value.of("blue"));
-        b.edit(new Dot(15, B), Ablation.NONE).delete(false, null);
+        a.edit(new Dot(20, A)).set(path("color"), Value.of("blue"));
+        b.edit(new Dot(15, B)).delete(false, null);
 
         Delta toB = a.extract(new Known.ByVector(b.vv()));
         assertThat(toB.vv()).isEqualTo(VersionVector.of(A, 20));
@@ -65,12 +64,12 @@ class WorkedExampleTest {
 
     @Test
     void a_removal_that_has_seen_a_part_of_a_count_leaves_all_of_it() {
-        Edit insert = a.edit(new Dot(10, A), Ablation.NONE);
+        Edit insert = a.edit(new Dot(10, A));
         insert.insert(false);
         insert.increment(path("n"), 5);
         join(b, insert.delta(), 1);
-        a.edit(new Dot(20, A), Ablation.NONE).increment(path("n"), 2);
-        b.edit(new Dot(20, B), Ablation.NONE).unset(path("n"), null);
+        a.edit(new Dot(20, A)).increment(path("n"), 2);
+        b.edit(new Dot(20, B)).unset(path("n"), null);
         join(b, a.extract(new Known.ByVector(b.vv())), 2);
         assertThat(shown(b)).isEqualTo("{n=7}");
     }

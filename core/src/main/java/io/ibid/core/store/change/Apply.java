@@ -78,7 +78,7 @@ public final class Apply {
         this.base = base;
         this.commit = commit;
         this.change = change;
-        this.writer = new RecordWriter(base.names(), base.ablation());
+        this.writer = new RecordWriter(base.names());
         this.knownActors = base.names().actors.size();
         boolean trustsReferences =
                 !(change instanceof Change.Unit unit) || unit.unit().reception().trustsReferences();
@@ -265,11 +265,11 @@ public final class Apply {
         Delta delta = write.delta();
         Record record = base.record(write.key());
         Document document = record == null || write.evicted() != null ? new Document() : record.document();
-        if (!document.applicable(delta, base.ablation())) {
+        if (!document.applicable(delta)) {
             throw new AssertionError(
                     "a local change of " + write.key() + " builds on another state than " + document.vv());
         }
-        if (document.merge(delta, commit, base.ablation()).changed()) {
+        if (document.merge(delta, commit).changed()) {
             // The event's own time, as when it was decided.
             put(
                     collection,
@@ -292,7 +292,7 @@ public final class Apply {
             long nowHlc,
             ChangeValue entry) {
         Encoded encoded = writer.encode(document, commit, change.hlc());
-        if (encoded.removals() > 0 && Removals.forget(document, nowHlc, base.ablation())) {
+        if (encoded.removals() > 0 && Removals.forget(document, nowHlc)) {
             encoded = writer.encode(document, commit, change.hlc());
         }
         tables.write(collection, key, record, encoded, stub, document::vv, entry);
@@ -394,7 +394,7 @@ public final class Apply {
         Document document = new Document();
         Record copy = retained.toMerge(key);
         if (copy != null) {
-            document.merge(copy.document().extract(Known.NOTHING), commit, base.ablation());
+            document.merge(copy.document().extract(Known.NOTHING), commit);
         }
         return new Held(null, document, false, 0, null);
     }
@@ -402,13 +402,13 @@ public final class Apply {
     private Held merge(Held held, IncomingUnit.Staged staged, int sender) {
         Document document = held.document();
         Delta delta = staged.delta();
-        if (!document.applicable(delta, base.ablation())) {
+        if (!document.applicable(delta)) {
             throw new AssertionError("a delta of " + staged.key() + " was accepted that builds on more than is here");
         }
         Delta deletion = purgedDeletion(staged, document);
-        MergeOutcome outcome = document.merge(delta, commit, base.ablation());
+        MergeOutcome outcome = document.merge(delta, commit);
         if (deletion != null) {
-            document.merge(deletion, commit, base.ablation());
+            document.merge(deletion, commit);
             staleCopies++;
         }
         if (outcome.receiverKnewMore() || deletion != null) {

@@ -2,7 +2,6 @@ package io.ibid.core.store.change;
 
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.HybridClock;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 
 /**
@@ -15,8 +14,8 @@ public final class Removals {
     private Removals() {}
 
     /** Forgets what is due; says whether anything was. */
-    public static boolean forget(Document document, long nowHlc, Ablation ablation) {
+    public static boolean forget(Document document, long nowHlc) {
         long keptSinceMs = HybridClock.milliseconds(nowHlc) - StoreThreshold.KEPT_FIELD_REMOVAL_MS.value();
-        return document.reapTombs(keptSinceMs, StoreThreshold.KEPT_FIELD_REMOVALS.intValue(), ablation) > 0;
+        return document.reapTombs(keptSinceMs, StoreThreshold.KEPT_FIELD_REMOVALS.intValue()) > 0;
     }
 }

@@ -62,7 +62,7 @@ final class RetainedWriter {
         byte[] value = copy.at(commit);
         batch.put(stored, value);
         batch.put(RetainedKeys.order(commit, collection, key.id()), new byte[0]);
-        Record now = Record.read(base.names(), base.ablation(), stored, key, value);
+        Record now = Record.read(base.names(), stored, key, value);
         replace(key, List.of(user), new Copy(user, now));
         ReferenceTrust.retain(base, batch, now);
         Set<AttachmentId> known = RetainedDocuments.references(before.copies(key));

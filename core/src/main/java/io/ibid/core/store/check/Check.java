@@ -1,6 +1,5 @@
 package io.ibid.core.store.check;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -81,8 +80,7 @@ public final class Check {
                 Math.max(1, Metadata.evictions(snapshot)),
                 Recent.NONE,
                 IndexTable.load(snapshot),
-                FeedSet.NONE, // a damaged feed must not hide the other tables from the check
-                Ablation.NONE);
+                FeedSet.NONE); // a damaged feed must not hide the other tables from the check
     }
 
     private void all() {

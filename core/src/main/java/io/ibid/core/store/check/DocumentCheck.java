@@ -35,7 +35,7 @@ final class DocumentCheck {
         this.check = check;
         this.image = image;
         this.entries = new EntryCheck(check, image);
-        this.writer = new RecordWriter(image.names(), image.ablation());
+        this.writer = new RecordWriter(image.names());
     }
 
     /** Documents that exist, and husks, by collection. */

@@ -103,7 +103,7 @@ final class DocumentRebuild {
     private @Nullable Record sound(Owner owner, byte[] key, byte[] value, String what) {
         String problem = problemOf(Keys.document(owner.collection, owner.key.id()), value);
         if (problem == null) {
-            return Record.read(image.names(), image.ablation(), key, owner.key, value);
+            return Record.read(image.names(), key, owner.key, value);
         }
         source.report().loss("dropped " + what + describe(owner.key) + ": " + problem);
         rescue(owner.collection, key, owner.key, value);
@@ -139,7 +139,7 @@ final class DocumentRebuild {
     /** A record's value stands before its causal part, and needs no dictionary. */
     private void rescue(int collection, byte[] key, DocumentKey document, byte[] value) {
         String problem = DamagedTables.problemOf(() -> {
-            Record record = Record.read(image.names(), image.ablation(), key, document, value);
+            Record record = Record.read(image.names(), key, document, value);
             if (record.isVisible(false)) {
                 source.report()
                         .rescued(collection, document.collection(), record.row().document());

@@ -30,7 +30,7 @@ final class RetainedCheck {
         this.check = check;
         this.image = image;
         this.retained = new RetainedDocuments(image);
-        this.writer = new RecordWriter(image.names(), image.ablation());
+        this.writer = new RecordWriter(image.names());
     }
 
     void entry(byte[] key, byte[] value) {
@@ -71,7 +71,7 @@ final class RetainedCheck {
     private void copy(byte[] key, byte[] value) {
         DocumentKey document = retained.document(key);
         int collection = image.collection(document.collection());
-        Record copy = Record.read(image.names(), image.ablation(), key, document, value);
+        Record copy = Record.read(image.names(), key, document, value);
         found.merge(document.collection(), Size.of(copy), Size::plus);
         check.expect(copy.commit() <= image.head().commit(), TABLE, key, "its commit is ahead of the newest one");
         check.expect(

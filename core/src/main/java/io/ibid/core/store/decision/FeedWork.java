@@ -103,7 +103,7 @@ public final class FeedWork {
             for (int examined = 0; cursor.next(); examined++) {
                 byte[] stored = cursor.key();
                 DocumentKey key = image.documentKey(stored, 1);
-                Record record = Record.read(image.names(), image.ablation(), stored, key, cursor.value());
+                Record record = Record.read(image.names(), stored, key, cursor.value());
                 boolean isDue = record.commit() <= backfill.commit()
                         && definition.source().covers(key.collection())
                         && definition.source().selects(record);

@@ -5,7 +5,6 @@ import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.index.IndexSet;
 import io.ibid.core.query.data.SystemTarget;
 import io.ibid.core.store.change.Change;
@@ -28,6 +27,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import java.util.List;
@@ -59,7 +59,7 @@ public final class Head {
         this.lease = lease;
         this.wall = wall;
         this.randomness = randomness;
-        boolean hasLease = !newest.image().ablation().has(Ablation.Switch.NOLEASE);
+        boolean hasLease = !Ablation.NOLEASE.isOn();
         this.clock = new HybridClock(wall.wallMs(), hasLease ? lease : 0, hardBoundMs);
     }
 

@@ -42,7 +42,7 @@ public final class RedatingDecision {
         this.head = head;
         this.image = head.image().withNames(head.image().names().overlay());
         this.retained = new RetainedDocuments(image);
-        this.writer = new RecordWriter(image.names(), image.ablation());
+        this.writer = new RecordWriter(image.names());
     }
 
     /**

@@ -82,7 +82,7 @@ final class Retainer {
         Record earlier = earlierCopy(pending);
         Document copy = record.document();
         if (earlier != null) {
-            copy.merge(earlier.document().extract(Known.NOTHING), Arrivals.PENDING, image.ablation());
+            copy.merge(earlier.document().extract(Known.NOTHING), Arrivals.PENDING);
         } else if (stored.count() + added < retention.documentsMax()) {
             added++;
         } else {

@@ -98,7 +98,7 @@ final class SealedDocuments {
         if (encoded.removals() > 0 || encoded.isTombstone()) {
             Document document = record.document();
             // Removals that are due are forgotten behind the event, not in it.
-            Removals.forget(document, document.vv().maxHlc(), image.ablation());
+            Removals.forget(document, document.vv().maxHlc());
             // A tombstone's age depends on the final time of the transaction.
             encoded = writer.encode(document, Arrivals.PENDING, hlc);
         }

@@ -13,7 +13,6 @@ import io.ibid.core.crdt.InitialContent;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Modification;
@@ -41,6 +40,7 @@ import io.ibid.core.store.record.Overwrite;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
 import io.ibid.core.store.record.TypedFields;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
@@ -94,7 +94,7 @@ public final class Transaction implements Target {
         // Whatever is only decided may still come to nothing, so the real dictionaries must not learn of it.
         this.image = head.image().withNames(head.image().names().overlay());
         this.settings = settings;
-        this.writer = new RecordWriter(image.names(), image.ablation());
+        this.writer = new RecordWriter(image.names());
         this.pendings = new PendingTable(image, head.spill());
         this.expected = new Expected(image, settings, head.spill());
         this.nextEpoch = image.identity().epoch();
@@ -196,7 +196,7 @@ public final class Transaction implements Target {
 
     private boolean insertDifferences(Pending pending, Value.Struct document, TypedFields fields) {
         Document target = pending.document(image);
-        Node.Branch seen = target.reading(image.ablation()).root();
+        Node.Branch seen = target.reading().root();
         if (!fields.insertDifferences(null, document, seen)) {
             return false;
         }
@@ -213,7 +213,7 @@ public final class Transaction implements Target {
         // The event is everybody's and exempt from the rule of no amnesia, so it is no reason for a new actor.
         Dot dot = new Dot(HybridClock.timeFor(pending.before(), tick()), actor);
         Document target = pending.document(image);
-        Edit edit = target.edit(dot, pending.before(), image.ablation());
+        Edit edit = target.edit(dot, pending.before());
         if (!edit.initial(pending.key.collection(), pending.key.id(), content)) {
             return false;
         }
@@ -230,9 +230,7 @@ public final class Transaction implements Target {
             return false;
         }
         Overwrite overwrite = Overwrite.of(record, modifications, typing);
-        if (overwrite != null
-                && pending.stub().copy() == null
-                && !image.ablation().has(Ablation.Switch.EXISTUPD)) {
+        if (overwrite != null && pending.stub().copy() == null && !Ablation.EXISTUPD.isOn()) {
             Dot event = event(pending, overwrite.vv());
             written(pending, overwrite.vv().with(event), writer.overwritten(overwrite, event), "Update");
             return true;
@@ -430,19 +428,19 @@ public final class Transaction implements Target {
     private Edit edit(Pending pending, Document document) {
         Delta kept = pending.stub().keptDocument();
         if (kept != null) {
-            document.merge(kept, Arrivals.PENDING, image.ablation());
+            document.merge(kept, Arrivals.PENDING);
             markRevivedReferences(pending, kept);
         }
-        return document.edit(event(pending, document.vv()), pending.before(), image.ablation())
+        return document.edit(event(pending, document.vv()), pending.before())
                 .naming(() -> "document " + Json.write(pending.key.id().value()) + " in " + pending.key.collection());
     }
 
     /** An eviction drops the marks of a document's references, so those that its stub brings back may never have been confirmed. */
     private void markRevivedReferences(Pending pending, Delta kept) {
         Document copy = new Document();
-        copy.merge(kept, 1, image.ablation());
+        copy.merge(kept, 1);
         Set<AttachmentId> before = References.of(pending.base);
-        for (AttachmentId id : References.of(Record.of(pending.key, copy, image.ablation()))) {
+        for (AttachmentId id : References.of(Record.of(pending.key, copy))) {
             if (!before.contains(id)) {
                 sidePuts.add(ReferenceTrust.mark(id, pending.key));
             }
@@ -458,7 +456,7 @@ public final class Transaction implements Target {
             if (time != hlc && head.adopt(time)) {
                 hlc = time;
             }
-            dot = new Dot(time, pending.stub().author(vv, actor, image.ablation()));
+            dot = new Dot(time, pending.stub().author(vv, actor));
             pending.begin(dot);
         }
         return dot;

@@ -7,7 +7,6 @@ import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.IncomingUnit;
 import io.ibid.core.store.change.Need;
@@ -20,6 +19,7 @@ import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.SeenKeys;
 import io.ibid.core.value.Value;
@@ -45,7 +45,6 @@ final class UnitDecision {
     private final Head head;
     private final Image image;
     private final RetainedDocuments retained;
-    private final Ablation ablation;
     private final IncomingUnit unit;
     private final Repetitions repeated = new Repetitions();
     private final BitSet needed = new BitSet();
@@ -65,7 +64,6 @@ final class UnitDecision {
         this.head = head;
         this.image = head.image();
         this.retained = new RetainedDocuments(image);
-        this.ablation = image.ablation();
         this.unit = unit;
         this.refusals = refusals;
         this.signed = new SignedEntries(head, unit.reception());
@@ -195,8 +193,7 @@ final class UnitDecision {
         VersionVector vv = staged.vv();
         Record record = head.record(key);
         VersionVector here = record == null ? VersionVector.EMPTY : record.vv();
-        if ((!staged.floor().isAtMost(here) && !ablation.has(Ablation.Switch.NOFLOOR))
-                || signed.needsWhole(staged, record)) {
+        if ((!staged.floor().isAtMost(here) && !Ablation.NOFLOOR.isOn()) || signed.needsWhole(staged, record)) {
             needed.set(position);
         } else if (record == null && !isWanted(staged)) {
             unwanted.set(position);
@@ -264,12 +261,10 @@ final class UnitDecision {
                 PlainDocument plain = staged.plain();
                 if (plain != null && retained.toMerge(key) == null) {
                     yield unit.reception()
-                            .selects(
-                                    key.collection(),
-                                    plain.toRecord(key, ablation).row());
+                            .selects(key.collection(), plain.toRecord(key).row());
                 }
                 Document document = new Document();
-                document.merge(staged.delta(), 1, ablation);
+                document.merge(staged.delta(), 1);
                 yield isSelected(key, document);
             }
         };
@@ -281,14 +276,14 @@ final class UnitDecision {
         Document document = incoming;
         if (copy != null) {
             document = copy.document();
-            document.merge(incoming.extract(Known.NOTHING), 1, ablation);
+            document.merge(incoming.extract(Known.NOTHING), 1);
         }
         if (!document.visible(false)) {
             Hint hint = document.hint();
             return unit.reception().selectsDeleted(key, hint == null ? Value.Struct.EMPTY : hint.fields());
         }
         return unit.reception()
-                .selects(key.collection(), Record.of(key, document, ablation).row());
+                .selects(key.collection(), Record.of(key, document).row());
     }
 
     // ---- documents with several deltas
@@ -336,12 +331,11 @@ final class UnitDecision {
         Delta delta = staged.delta();
         course.last = delta.vv();
         boolean forgotten = unit.isForgottenUnseen(staged.key()) && !delta.complete();
-        if (!course.document.applicable(delta, ablation)
-                || (forgotten && !delta.floor().isAtMost(course.here))) {
+        if (!course.document.applicable(delta) || (forgotten && !delta.floor().isAtMost(course.here))) {
             course.missing = course.missing.join(delta.vv());
         } else if (!DocumentBounds.fits(course.document, delta) || (course.record == null && !fitsAbsent(staged))) {
             course.refused = course.refused.join(delta.vv());
-        } else if (course.document.merge(delta, 1, ablation).changed() || signed.addsSignature(staged, course.record)) {
+        } else if (course.document.merge(delta, 1).changed() || signed.addsSignature(staged, course.record)) {
             course.news.add(position);
             head.observe(delta.vv());
         }

@@ -1,6 +1,5 @@
 package io.ibid.core.store.image;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.index.IndexSet;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
@@ -45,12 +44,10 @@ public record Image(
         long evictions,
         Recent recent,
         IndexSet indexes,
-        FeedSet feeds,
-        Ablation ablation) {
+        FeedSet feeds) {
 
     public Image withNames(Names other) {
-        return new Image(
-                snapshot, other, head, identity, version, collections, evictions, recent, indexes, feeds, ablation);
+        return new Image(snapshot, other, head, identity, version, collections, evictions, recent, indexes, feeds);
     }
 
     /** The number of a collection, 0 when the snapshot has none of that name. */
@@ -70,7 +67,7 @@ public record Image(
         byte[] stored = Keys.document(collection, key.id());
         byte[] known = recent.get(stored);
         byte[] value = known == null ? snapshot.get(stored) : known;
-        return value == null ? null : Record.read(names, ablation, stored, key, value);
+        return value == null ? null : Record.read(names, stored, key, value);
     }
 
     /** As {@link #record} for several documents of one collection; null for those that are not here. */
@@ -83,24 +80,24 @@ public record Image(
         List<@Nullable Record> records = new ArrayList<>(keys.size());
         for (int i = 0; i < keys.size(); i++) {
             byte[] value = values.get(i);
-            records.add(value == null ? null : Record.read(names, ablation, stored.get(i), keys.get(i), value));
+            records.add(value == null ? null : Record.read(names, stored.get(i), keys.get(i), value));
         }
         return records;
     }
 
     /** The record that a cursor stands on; the id stands in its key from there on. */
     public Record record(byte[] storedKey, String collection, int idAt, byte[] value) {
-        return Record.read(names, ablation, storedKey, collection, idAt, null, value);
+        return Record.read(names, storedKey, collection, idAt, null, value);
     }
 
     /** The record that lies at the beginning of an array that is used again; its key is asked for when it is needed. */
     public Record passing(Supplier<byte[]> storedKey, String collection, int idAt, byte[] bytes, int end) {
-        return Record.read(names, ablation, storedKey, collection, idAt, null, bytes, end);
+        return Record.read(names, storedKey, collection, idAt, null, bytes, end);
     }
 
     /** A document that is being written and has no commit yet. */
     public Record pending(DocumentKey key, Encoded encoded) {
-        return Record.pending(names, ablation, key, encoded);
+        return Record.pending(names, key, encoded);
     }
 
     public Metadata.Count count(String collection) {

@@ -64,7 +64,7 @@ public final class PurgeRecords {
         Document document = tombstone.document();
         Delta earlier = find(collection, tombstone.id());
         if (earlier != null) {
-            document.merge(earlier, Arrivals.PENDING, base.ablation());
+            document.merge(earlier, Arrivals.PENDING);
         }
         Delta whole = document.extract(Known.NOTHING);
         Delta deletion =

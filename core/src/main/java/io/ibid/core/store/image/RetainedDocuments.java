@@ -177,7 +177,7 @@ public final class RetainedDocuments {
 
     /** The copy that is stored under this key. */
     public Record record(byte[] key, byte[] value) {
-        return Record.read(image.names(), image.ablation(), key, document(key), value);
+        return Record.read(image.names(), key, document(key), value);
     }
 
     /** The document in the key of a copy or of a suspension. */

@@ -5,7 +5,6 @@ import io.ibid.core.crdt.Authorship;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -44,9 +43,9 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
     // ---- writing the document
 
     /** The actor that may write the document, given the events that it has now. */
-    public Actor author(VersionVector document, Actor epochActor, Ablation ablation) {
+    public Actor author(VersionVector document, Actor epochActor) {
         Actor actor = actor(epochActor);
-        return copy == null && Authorship.needsNewActor(document, actor, ownHlc, ablation) ? actor.successor() : actor;
+        return copy == null && Authorship.needsNewActor(document, actor, ownHlc) ? actor.successor() : actor;
     }
 
     /** The kept copy, which must be merged into the document before {@link #author} writes it; null if there is none. */

@@ -10,12 +10,10 @@ import java.util.List;
 
 /** The result of {@code conflicts(document)}: the fields that have different concurrent values. One use. */
 final class ConflictList {
-    private final Record record;
     private final Document document;
     private final List<Value> entries = new ArrayList<>();
 
     private ConflictList(Record record) {
-        this.record = record;
         this.document = record.document();
     }
 
@@ -25,14 +23,14 @@ final class ConflictList {
             return Value.MISSING; // a conflict takes two authors
         }
         ConflictList list = new ConflictList(record);
-        list.visit(list.document.reading(record.ablation()).root(), Path.ROOT);
+        list.visit(list.document.reading().root(), Path.ROOT);
         return list.entries.isEmpty() ? Value.MISSING : new Value.Array(list.entries);
     }
 
     private void visit(Node.Branch map, Path parent) {
         for (int i = 0; i < map.size(); i++) {
             Path path = parent.child(map.name(i));
-            List<Sibling> siblings = document.siblings(path, record.ablation());
+            List<Sibling> siblings = document.siblings(path);
             if (isConflict(siblings)) {
                 entries.add(Value.Struct.builder()
                         .put(

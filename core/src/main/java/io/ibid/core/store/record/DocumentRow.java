@@ -178,7 +178,7 @@ public class DocumentRow implements Row {
         Document document = record.document();
         for (int depth = path.depth(); depth > 0; depth--) {
             Path prefix = new Path(path.keys().subList(0, depth));
-            List<Sibling> siblings = document.siblings(prefix, record.ablation());
+            List<Sibling> siblings = document.siblings(prefix);
             if (!siblings.isEmpty()) {
                 return siblings(siblings, path.keys().subList(depth, path.depth()));
             }

@@ -6,7 +6,6 @@ import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.Reading;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Slots;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.BinaryWriter;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
@@ -33,9 +32,9 @@ final class Leaves {
     private boolean isTyped;
     private boolean isHidden;
 
-    Leaves(Document document, Ablation ablation) {
+    Leaves(Document document) {
         this.slots = document.slots();
-        this.reading = document.reading(ablation);
+        this.reading = document.reading();
     }
 
     /** {@link RecordFlags}; complete behind {@link #write}. */

@@ -8,7 +8,6 @@ import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.FieldType;
@@ -59,9 +58,9 @@ public final class PlainDocument {
     }
 
     /** The record that it would have, for looking at it before it is stored. */
-    public Record toRecord(DocumentKey key, Ablation ablation) {
+    public Record toRecord(DocumentKey key) {
         Names names = new Names();
-        return Record.pending(names, ablation, key, new RecordWriter(names, ablation).encode(this));
+        return Record.pending(names, key, new RecordWriter(names).encode(this));
     }
 
     /** The delta that was sent, for a store that has to merge it after all. */

@@ -4,7 +4,6 @@ import io.ibid.core.crdt.Arrivals;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.value.BinaryWriter;
@@ -29,7 +28,6 @@ public final class Record {
     private static final View EMPTY = new View(emptyMap());
 
     private final Names names;
-    private final Ablation ablation;
     private final String collection;
     private final Supplier<byte[]> storedKey;
     private final int idAt;
@@ -43,7 +41,6 @@ public final class Record {
 
     private Record(
             Names names,
-            Ablation ablation,
             String collection,
             Supplier<byte[]> storedKey,
             int idAt,
@@ -54,7 +51,6 @@ public final class Record {
             long commit,
             int bodyAt) {
         this.names = names;
-        this.ablation = ablation;
         this.collection = collection;
         this.storedKey = storedKey;
         this.idAt = idAt;
@@ -78,21 +74,15 @@ public final class Record {
     }
 
     /** The record of a document that was looked up. */
-    public static Record read(Names names, Ablation ablation, byte[] storedKey, DocumentKey key, byte[] value) {
+    public static Record read(Names names, byte[] storedKey, DocumentKey key, byte[] value) {
         int idAt = storedKey.length - key.id().orderedKey().length;
-        return read(names, ablation, storedKey, key.collection(), idAt, key.id(), value);
+        return read(names, storedKey, key.collection(), idAt, key.id(), value);
     }
 
     /** The record that a cursor stands on. */
     public static Record read(
-            Names names,
-            Ablation ablation,
-            byte[] storedKey,
-            String collection,
-            int idAt,
-            @Nullable DocumentId id,
-            byte[] value) {
-        return read(names, ablation, () -> storedKey, collection, idAt, id, value, value.length);
+            Names names, byte[] storedKey, String collection, int idAt, @Nullable DocumentId id, byte[] value) {
+        return read(names, () -> storedKey, collection, idAt, id, value, value.length);
     }
 
     /**
@@ -102,7 +92,6 @@ public final class Record {
      */
     public static Record read(
             Names names,
-            Ablation ablation,
             Supplier<byte[]> storedKey,
             String collection,
             int idAt,
@@ -114,32 +103,20 @@ public final class Record {
         }
         ByteReader in = new ByteReader(bytes, 1, end);
         long commit = Corruption.read(storedKey, in::varint);
-        return new Record(
-                names, ablation, collection, storedKey, idAt, id, bytes, end, bytes[0], commit, in.position());
+        return new Record(names, collection, storedKey, idAt, id, bytes, end, bytes[0], commit, in.position());
     }
 
     /** The same with a key and bytes of its own. */
     public Record kept() {
         byte[] key = storedKey.get();
         return new Record(
-                names,
-                ablation,
-                collection,
-                () -> key,
-                idAt,
-                id,
-                Arrays.copyOf(bytes, end),
-                end,
-                flags,
-                commit,
-                bodyAt);
+                names, collection, () -> key, idAt, id, Arrays.copyOf(bytes, end), end, flags, commit, bodyAt);
     }
 
     /** A document that is being written and has no commit yet. */
-    public static Record pending(Names names, Ablation ablation, DocumentKey key, Encoded encoded) {
+    public static Record pending(Names names, DocumentKey key, Encoded encoded) {
         return new Record(
                 names,
-                ablation,
                 key.collection(),
                 Record::noKey,
                 0,
@@ -152,10 +129,9 @@ public final class Record {
     }
 
     /** The record that a document would have, for looking at a document that is not stored. */
-    public static Record of(DocumentKey key, Document document, Ablation ablation) {
+    public static Record of(DocumentKey key, Document document) {
         Names names = new Names();
-        return pending(
-                names, ablation, key, new RecordWriter(names, ablation).encode(document.copy(), Arrivals.PENDING, 0));
+        return pending(names, key, new RecordWriter(names).encode(document.copy(), Arrivals.PENDING, 0));
     }
 
     public DocumentKey key() {
@@ -277,10 +253,6 @@ public final class Record {
             return new Tombstone(hour, new Hint(fields));
         }
         throw new MalformedException("The routing hint is not an object");
-    }
-
-    Ablation ablation() {
-        return ablation;
     }
 
     /** The document as a statement sees it that declares nothing, in strict mode off. */

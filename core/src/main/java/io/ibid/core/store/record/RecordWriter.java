@@ -7,7 +7,6 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.BinaryWriter;
 import io.ibid.core.value.ByteWriter;
@@ -33,13 +32,11 @@ public final class RecordWriter {
 
     private static final int HOUR_MS = 3_600_000;
 
-    private final Ablation ablation;
     private final ByteWriter body = new ByteWriter(1024);
     private final BinaryWriter value = new BinaryWriter(body);
     private final TailWriter tail;
 
-    public RecordWriter(Names names, Ablation ablation) {
-        this.ablation = ablation;
+    public RecordWriter(Names names) {
         this.tail = new TailWriter(body, names);
     }
 
@@ -231,7 +228,7 @@ public final class RecordWriter {
     }
 
     private Encoded other(Document document, long commit, long nowHlc) {
-        Leaves leaves = new Leaves(document, ablation);
+        Leaves leaves = new Leaves(document);
         int flags = leaves.flags();
         int valueBytes = 0;
         int hour = 0;

@@ -27,7 +27,7 @@ final class VariantChoice {
 
     static View apply(Record record, Typing typing) {
         VariantChoice choice = new VariantChoice(typing);
-        choice.branch(record.document().reading(record.ablation()).root(), Path.ROOT);
+        choice.branch(record.document().reading().root(), Path.ROOT);
         return new View(choice.bytes.toByteArray());
     }
 

@@ -37,8 +37,7 @@ final class VariantEntries {
 
     List<Entry> entries() {
         List<IndexShape.Key> keys = index.shape().keys();
-        Node.Branch root = record.guarded(
-                () -> record.document().reading(record.ablation()).root());
+        Node.Branch root = record.guarded(() -> record.document().reading().root());
         List<List<Value>> variants = new ArrayList<>();
         long combinations = 1;
         for (IndexShape.Key key : keys) {

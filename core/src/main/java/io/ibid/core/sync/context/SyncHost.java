@@ -1,7 +1,6 @@
 package io.ibid.core.sync.context;
 
 import io.ibid.core.env.Env;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.relay.VersionVerifier;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.read.Published;
@@ -33,7 +32,6 @@ import java.util.function.Supplier;
 public record SyncHost(
         SyncConfig config,
         Env env,
-        Ablation ablation,
         Supplier<Published> snapshots,
         Supplier<Writer> writers,
         Access access,

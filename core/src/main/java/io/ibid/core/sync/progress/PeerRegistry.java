@@ -4,7 +4,6 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Writer;
@@ -211,15 +210,10 @@ public final class PeerRegistry {
     }
 
     /** @param deliveredUpTo the commit up to which all sessions have delivered everything */
-    public Reaper.Guard purgeHorizon(long deliveredUpTo, SyncScopes scopes, Ablation ablation) {
+    public Reaper.Guard purgeHorizon(long deliveredUpTo, SyncScopes scopes) {
         boolean hasServer = hadServer || byKey.values().stream().anyMatch(PeerProgress::isServer);
         return new PurgeHorizon(
-                deliveredUpTo,
-                hasServer ? serverHas() : PurgeHorizon.NO_SERVER,
-                refusedByServers(),
-                setAside,
-                scopes,
-                ablation);
+                deliveredUpTo, hasServer ? serverHas() : PurgeHorizon.NO_SERVER, refusedByServers(), setAside, scopes);
     }
 
     /** Whether the local wall clock is so far ahead of every remote peer's that nothing should expire by it. */

@@ -1,11 +1,11 @@
 package io.ibid.core.sync.progress;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.setaside.SetAsideIndex;
 import io.ibid.core.sync.setaside.SetAsideList;
+import io.ibid.core.threshold.Ablation;
 import java.util.List;
 
 /**
@@ -16,23 +16,18 @@ import java.util.List;
  * @param serverHas the commit up to which a server had everything then, or {@link #NO_SERVER}
  */
 record PurgeHorizon(
-        long delivered,
-        long serverHas,
-        List<SetAsideList> refusedByServers,
-        SetAsideIndex setAside,
-        SyncScopes scopes,
-        Ablation ablation)
+        long delivered, long serverHas, List<SetAsideList> refusedByServers, SetAsideIndex setAside, SyncScopes scopes)
         implements Reaper.Guard {
     /** This store has never connected to a server. */
     static final long NO_SERVER = Long.MAX_VALUE;
 
     @Override
     public boolean mayForget(DocumentKey key, long commit) {
-        boolean goesToServers = scopes.of(key.collection()).admits(true) || ablation.has(Ablation.Switch.ANCHORACK);
+        boolean goesToServers = scopes.of(key.collection()).admits(true) || Ablation.ANCHORACK.isOn();
         boolean awaitsServer = serverHas != NO_SERVER && !(goesToServers && serverHas >= commit);
         return delivered >= commit
                 && !setAside.isRefusedForClock(key)
                 && refusedByServers.stream().noneMatch(list -> list.contains(key))
-                && (!awaitsServer || ablation.has(Ablation.Switch.NOANCHOR));
+                && (!awaitsServer || Ablation.NOANCHOR.isOn());
     }
 }

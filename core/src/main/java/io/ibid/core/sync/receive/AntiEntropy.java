@@ -1,6 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
 import java.util.Set;
@@ -44,7 +45,7 @@ final class AntiEntropy {
 
     /** Schedules the next round. There is none under an ablation, since it would repair the damage that the simulator must find. */
     void schedule() {
-        if (!context.host().ablation().switches().isEmpty()) {
+        if (Ablation.current() != Ablation.NONE) {
             return;
         }
         long nowMs = context.wallMs();

@@ -1,11 +1,11 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Decided;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -53,7 +53,7 @@ final class ProgressiveApplier {
     /** Whether the lane that this message opens may be progressive at all. */
     boolean isAllowedFor(Message.ResumeOk ok) {
         return ok.lane() != ReceiveLanes.LIVE
-                && (context.remote().isServer() || isAblated(Ablation.Switch.PROGMULTI))
+                && (context.remote().isServer() || Ablation.PROGMULTI.isOn())
                 && !context.host().config().isServer()
                 && context.registry().initialSync().isProgressiveFor(ok.bytes());
     }
@@ -70,7 +70,7 @@ final class ProgressiveApplier {
                     && lane.staging().bytes() >= batchBytesMin
                     // The token has room for one progressive backfill.
                     && queries.keysOf(lane.queries()).containsAll(tokens.partialQueries())
-                    && (weakensNoCompleteQuery() || isAblated(Ablation.Switch.PROGMULTI))) {
+                    && (weakensNoCompleteQuery() || Ablation.PROGMULTI.isOn())) {
                 List<Segment> batch = lane.staging().takeReadUpTo(liveLaneCommit());
                 if (!batch.isEmpty()) {
                     commit(lane, batch);
@@ -83,7 +83,7 @@ final class ProgressiveApplier {
     /** The sender's commit up to which the live lane is applied. There is no limit while no query is live. */
     private long liveLaneCommit() {
         ResumeToken token = tokens.current();
-        return token == null || token.complete().isEmpty() || isAblated(Ablation.Switch.PROGLANE)
+        return token == null || token.complete().isEmpty() || Ablation.PROGLANE.isOn()
                 ? Long.MAX_VALUE
                 : token.commit();
     }
@@ -145,9 +145,5 @@ final class ProgressiveApplier {
             }
         }
         applyNextBatch();
-    }
-
-    private boolean isAblated(Ablation.Switch rule) {
-        return context.host().ablation().has(rule);
     }
 }

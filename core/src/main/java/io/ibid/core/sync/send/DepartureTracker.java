@@ -1,11 +1,11 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
 import java.util.Iterator;
@@ -25,12 +25,10 @@ final class DepartureTracker {
         }
     }
 
-    private final SendContext context;
     private final SendLanes lanes;
     private final Queue<Unchecked> commits = new ArrayDeque<>(1);
 
-    DepartureTracker(SendContext context, SendLanes lanes) {
-        this.context = context;
+    DepartureTracker(SendLanes lanes) {
         this.lanes = lanes;
     }
 
@@ -83,8 +81,7 @@ final class DepartureTracker {
         boolean isBack = before == null && commit.before().wasEvicted(key);
         for (SendLane lane : lanes.all()) {
             LaneSubscriptions subscriptions = lane.subscriptions();
-            if (subscriptions.isDeparture(collection, before, after, isBack)
-                    && !context.isAblated(Ablation.Switch.NODEPART)) {
+            if (subscriptions.isDeparture(collection, before, after, isBack) && !Ablation.NODEPART.isOn()) {
                 lane.enqueueRepair(key);
                 // A progressive backfill is applied first, and drops the departure of a document that a repair on the
                 // live lane then brings.

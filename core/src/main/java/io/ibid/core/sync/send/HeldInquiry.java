@@ -1,12 +1,12 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.wire.HeldStep;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
@@ -145,7 +145,7 @@ final class HeldInquiry {
 
         /** Keeps the candidate for the next request, unless a filter decides it. Returns true if the filter says that it may be held. */
         boolean add(DocumentKey key) {
-            if (context.isAblated(Ablation.Switch.NOHELD) || !context.mayShare(key)) {
+            if (Ablation.NOHELD.isOn() || !context.mayShare(key)) {
                 return false;
             }
             HashFilter filter = filters.get(key.collection());

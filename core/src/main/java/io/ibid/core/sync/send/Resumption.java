@@ -1,8 +1,8 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedSet;
@@ -20,22 +20,17 @@ final class Resumption {
 
     /** Returns the RESET that rejects the token, for all collections or for some. Returns null if the token is valid or there is none. */
     static Message.@Nullable Reset checkToken(
-            Message.Resume resume,
-            List<RemoteSubscription> subscriptions,
-            FilterTags tags,
-            Published snapshot,
-            Ablation ablation) {
+            Message.Resume resume, List<RemoteSubscription> subscriptions, FilterTags tags, Published snapshot) {
         if (resume.commit() == 0) {
             return null;
         }
-        Message.Reset.Reason reason = checkHistory(resume, snapshot, ablation);
+        Message.Reset.Reason reason = checkHistory(resume, snapshot);
         if (reason != null) {
             return new Message.Reset(reason, List.of());
         }
         SortedSet<String> collections = collectionsOf(subscriptions);
         SortedSet<String> rejected = tags.withOtherReadRules(resume.tags());
-        List<String> purged =
-                ablation.has(Ablation.Switch.OLDTOKEN) ? List.of() : snapshot.reapedSince(resume.commit(), collections);
+        List<String> purged = Ablation.OLDTOKEN.isOn() ? List.of() : snapshot.reapedSince(resume.commit(), collections);
         rejected.addAll(purged);
         if (rejected.isEmpty()) {
             return null;
@@ -45,8 +40,7 @@ final class Resumption {
                 collections == null ? List.of() : List.copyOf(rejected));
     }
 
-    private static Message.Reset.@Nullable Reason checkHistory(
-            Message.Resume resume, Published snapshot, Ablation ablation) {
+    private static Message.Reset.@Nullable Reason checkHistory(Message.Resume resume, Published snapshot) {
         if (!resume.storeId().equals(snapshot.storeId())) {
             return Message.Reset.Reason.STORE;
         }
@@ -57,9 +51,7 @@ final class Resumption {
         if (chain.isEmpty()) {
             return Message.Reset.Reason.OLD;
         }
-        return chain.getAsInt() == resume.chain() || ablation.has(Ablation.Switch.NOCHAIN)
-                ? null
-                : Message.Reset.Reason.CHAIN;
+        return chain.getAsInt() == resume.chain() || Ablation.NOCHAIN.isOn() ? null : Message.Reset.Reason.CHAIN;
     }
 
     /** Whether the remote peer has seen commits that this store does not have, which means that the store was restored or copied. */
@@ -72,14 +64,13 @@ final class Resumption {
             Message.BackfillOffer backfill,
             List<RemoteSubscription> subscriptions,
             FilterTags tags,
-            Published snapshot,
-            Ablation ablation) {
+            Published snapshot) {
         Message.Checkpoint checkpoint = backfill.checkpoint();
         SortedSet<String> collections = collectionsOf(subscriptions);
         return !subscriptions.isEmpty()
                 && checkpoint.commit() <= checkpoint.readAt()
                 && isIntactAfter(checkpoint.readAt(), checkpoint.chain(), collections, snapshot)
-                && (ablation.has(Ablation.Switch.TAGCUT) || tags.areUnchanged(backfill.tags(), collections));
+                && (Ablation.TAGCUT.isOn() || tags.areUnchanged(backfill.tags(), collections));
     }
 
     /** Whether a subscription that the remote peer had parked may continue from the position at which it was cancelled. */

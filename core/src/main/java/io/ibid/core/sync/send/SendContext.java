@@ -1,7 +1,6 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SessionKey;
@@ -72,9 +71,5 @@ record SendContext(
 
     long nowMs() {
         return host.env().clock().monotonicMs();
-    }
-
-    boolean isAblated(Ablation.Switch rule) {
-        return host.ablation().has(rule);
     }
 }

@@ -1,12 +1,12 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,7 +77,7 @@ final class SendPump {
         this.lanes = lanes;
         this.unit = unit;
         this.retained = retained;
-        this.departures = new DepartureTracker(context, lanes);
+        this.departures = new DepartureTracker(lanes);
         this.inquiry = new HeldInquiry(context);
     }
 
@@ -279,8 +279,7 @@ final class SendPump {
         }
         SendLane live = lanes.live();
 
-        boolean isLiveAtHead =
-                context.isAblated(Ablation.Switch.SPLITBACKFILL) ? !atHead.isEmpty() : atHead.contains(live);
+        boolean isLiveAtHead = Ablation.SPLITBACKFILL.isOn() ? !atHead.isEmpty() : atHead.contains(live);
         if (!isLiveAtHead || !areRetainedOffered || wouldPassOnProgressiveSync()) {
             return;
         }
@@ -315,7 +314,7 @@ final class SendPump {
 
     private boolean wouldPassOnProgressiveSync() {
         return context.host().progressiveSync().withholdsFrom(context.remote().storeId(), lanes::covers)
-                && !context.isAblated(Ablation.Switch.DIRTYCUT);
+                && !Ablation.DIRTYCUT.isOn();
     }
 
     /** Returns the first of these lanes that is a backfill and has the credit to send its last entries; null if none has. */

@@ -2,7 +2,6 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.CheckedPhase;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
@@ -15,6 +14,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.ReconStep;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -241,7 +241,7 @@ final class SendReconciliation {
 
     private void compareFingerprints(Run run, ItemSet.Builder items, Fingerprint theirs) {
         Fingerprint ours = items.fingerprint();
-        if (context.isAblated(Ablation.Switch.RECONCOUNT) ? ours.count() == theirs.count() : ours.equals(theirs)) {
+        if (Ablation.RECONCOUNT.isOn() ? ours.count() == theirs.count() : ours.equals(theirs)) {
             sendWithTimeout(run, new ReconStep.Equal());
             finish(run.subscription, run.commit, List.of());
             return;

@@ -4,7 +4,6 @@ import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.relay.Handover;
 import io.ibid.core.settings.SyncScope;
@@ -20,6 +19,7 @@ import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.sync.wire.SetAsideReason;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.RecentShapes;
 import java.util.List;
@@ -116,7 +116,7 @@ final class SendStream {
     void append(DocumentKey key, Record record, Known base, Delivery delivery) {
         // Only the live lane settles a repair: the next ACK may not cover a backfill.
         boolean isRepair = isLive() && context.repairs().markSent(key);
-        if (checkAccess(key) || (isRepair && context.isAblated(Ablation.Switch.ECHOLEAK))) {
+        if (checkAccess(key) || (isRepair && Ablation.ECHOLEAK.isOn())) {
             handOver(record, base, isLazy && delivery == Delivery.DIGEST_IF_LAZY);
         } else {
             context.setAside().onSent(key, number); // the CUT tells that it is withheld, and its ACK clears it
@@ -290,7 +290,7 @@ final class SendStream {
 
     /** How many more bytes the remote peer allows. */
     long credit() {
-        return context.isAblated(Ablation.Switch.NOCREDIT) ? Long.MAX_VALUE : grantedBytes - sentBytes;
+        return Ablation.NOCREDIT.isOn() ? Long.MAX_VALUE : grantedBytes - sentBytes;
     }
 
     boolean maySend() {

@@ -1,7 +1,6 @@
 package io.ibid.core.sync.send;
 
 import io.ibid.core.env.CheckedPhase;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
@@ -20,6 +19,7 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,7 +167,7 @@ public final class Sender {
             unit.start(snapshot.commitId(), context.nowMs());
             boolean isTokenIntact = applyToken(resume, snapshot);
             SendLane reopened = reopenCollections();
-            if (!context.isAblated(Ablation.Switch.ECHOMEM)) {
+            if (!Ablation.ECHOMEM.isOn()) {
                 loadRepairs();
             }
             resume.evicted().forEach(lanes::enqueueEvicted);
@@ -214,8 +214,7 @@ public final class Sender {
      * in part.
      */
     private boolean applyToken(Message.Resume resume, Published snapshot) {
-        Message.Reset reset =
-                Resumption.checkToken(resume, subscriptions.withoutLane(), context.tags(), snapshot, host.ablation());
+        Message.Reset reset = Resumption.checkToken(resume, subscriptions.withoutLane(), context.tags(), snapshot);
         boolean mustReconcile = context.setAside().onResume();
         if (mustReconcile && resume.commit() > 0) {
             reset = new Message.Reset(reset == null ? Message.Reset.Reason.ECHO : reset.reason(), List.of());
@@ -279,8 +278,7 @@ public final class Sender {
     }
 
     private boolean mayResume(Message.BackfillOffer offer, List<RemoteSubscription> members, Published snapshot) {
-        return Resumption.mayResumeLane(offer, members, context.tags(), snapshot, host.ablation())
-                && canReportEvictions(snapshot);
+        return Resumption.mayResumeLane(offer, members, context.tags(), snapshot) && canReportEvictions(snapshot);
     }
 
     private void resume(SendLane lane, Message.BackfillOffer offer, int resumedBackfill, Published snapshot) {
@@ -309,7 +307,7 @@ public final class Sender {
     /** Rescans the collections whose sync scope has opened. Returns the backfill lane that must be opened for them, if any. */
     private @Nullable SendLane reopenCollections() {
         List<String> opened = context.tags().takeOpenedCollections();
-        return context.isAblated(Ablation.Switch.NOTAG) ? null : lanes.reopen(opened);
+        return Ablation.NOTAG.isOn() ? null : lanes.reopen(opened);
     }
 
     /** Rewinds the lane to the subscription that is furthest behind, and announces the lane to the remote peer. */
@@ -539,7 +537,7 @@ public final class Sender {
 
     /** Repairs documents of which the remote peer has sent us an outdated version. Each comes with the vector of that version. */
     public void enqueueRepairs(List<Message.NeededDocument> outdated) {
-        if (!isResumed() || outdated.isEmpty() || context.isAblated(Ablation.Switch.NOECHO)) {
+        if (!isResumed() || outdated.isEmpty() || Ablation.NOECHO.isOn()) {
             return;
         }
         for (Message.NeededDocument document : outdated) {
@@ -573,7 +571,7 @@ public final class Sender {
     }
 
     private void enqueueRepair(DocumentKey key) {
-        if (!context.isAblated(Ablation.Switch.NOECHO) && context.repairs().add(key)) {
+        if (!Ablation.NOECHO.isOn() && context.repairs().add(key)) {
             lanes.live().enqueueRepair(key);
         }
     }

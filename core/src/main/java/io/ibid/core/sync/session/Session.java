@@ -113,7 +113,7 @@ public final class Session implements Link.Handler, SessionContext {
         this.link = link;
         this.terms = terms;
         this.sideChannels = new ChannelMultiplexer(host, owner.sideChannels());
-        this.in = new FrameReader(host.ablation());
+        this.in = new FrameReader();
         this.handshake = new Handshake(host, link);
         this.out = new FrameWriter(handshake.hlc());
         this.keepalive = new Keepalive(link, nowMs());

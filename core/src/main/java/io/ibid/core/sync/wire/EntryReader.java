@@ -10,9 +10,9 @@ import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.SlotKey;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.PlainDocument;
 import io.ibid.core.store.record.VersionSignature;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
@@ -30,7 +30,6 @@ import org.jspecify.annotations.Nullable;
 /** Decodes what {@link EntryWriter} writes. It returns only valid deltas, so that merging them cannot fail. */
 final class EntryReader {
     private final DictionaryReader dictionaries;
-    private final Ablation ablation;
     private Dot previousDot = Dot.ZERO;
 
     /** Null until an entry of the present CHUNK starts like a plain document. */
@@ -38,9 +37,8 @@ final class EntryReader {
 
     private int chunkBytes;
 
-    EntryReader(DictionaryReader dictionaries, Ablation ablation) {
+    EntryReader(DictionaryReader dictionaries) {
         this.dictionaries = dictionaries;
-        this.ablation = ablation;
     }
 
     /** Reads the entries that end in one CHUNK. */
@@ -108,7 +106,7 @@ final class EntryReader {
         Hint hint = (head & EntryWriter.HAS_HINT) == 0 ? null : hint(in);
         in.expectEnd();
         Delta delta = new Delta(vv, reap, epochs, slots, isComplete, floor, hint);
-        if (!ablation.has(Ablation.Switch.BADDOT)) {
+        if (!Ablation.BADDOT.isOn()) {
             delta.requireValid();
         }
         document.remember(vv, reap);

@@ -1,6 +1,5 @@
 package io.ibid.core.sync.wire;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
@@ -19,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * messages or a {@link ProtocolException}, after which the reader must not be used again.
  */
 public final class FrameReader {
-    private final Ablation ablation;
     private ByteReader in = new ByteReader(new byte[0]);
     /** The timestamp in HELLO, from which each dictionary starts; null before HELLO. */
     private @Nullable Long helloHlc;
@@ -33,15 +31,6 @@ public final class FrameReader {
     private long previousAcked;
     private long previousRevision;
     private long previousForgetSeen;
-
-    public FrameReader() {
-        this(Ablation.NONE);
-    }
-
-    /** @param ablation the checks to skip, for the simulator */
-    public FrameReader(Ablation ablation) {
-        this.ablation = ablation;
-    }
 
     /** Starts a frame, whose messages {@link #next} then returns. */
     public void open(byte[] frame) {
@@ -322,7 +311,7 @@ public final class FrameReader {
     }
 
     private LaneReader lane(int lane) {
-        return lanes.get(lane, number -> new LaneReader(newDictionaries(), ablation));
+        return lanes.get(lane, number -> new LaneReader(newDictionaries()));
     }
 
     private Message reuse() {

@@ -1,6 +1,6 @@
 package io.ibid.core.sync.wire;
 
-import io.ibid.core.error.Ablation;
+import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import java.util.ArrayList;
@@ -12,16 +12,14 @@ final class LaneReader {
     private static final int LENGTH_BYTES_MAX = 4;
 
     private final EntryReader entries;
-    private final Ablation ablation;
     private byte[] partial = new byte[0];
     private int partialLength;
     private long sequence;
     /** The pieces that REUSE has named and that were not supplied. */
     private int missingPieces;
 
-    LaneReader(DictionaryReader dictionaries, Ablation ablation) {
-        this.entries = new EntryReader(dictionaries, ablation);
-        this.ablation = ablation;
+    LaneReader(DictionaryReader dictionaries) {
+        this.entries = new EntryReader(dictionaries);
     }
 
     /** Whether only a part of the last entry has arrived. */
@@ -91,7 +89,7 @@ final class LaneReader {
         }
         int length = bodyLength(stream, at);
         boolean isComplete = end - start - 1 >= length;
-        if (SyncThreshold.ENTRY_BYTES.isExceededBy(length) && (isComplete || !ablation.has(Ablation.Switch.NOLIMIT))) {
+        if (SyncThreshold.ENTRY_BYTES.isExceededBy(length) && (isComplete || !Ablation.NOLIMIT.isOn())) {
             throw tooLong(String.valueOf(length));
         }
         return isComplete ? start + 1 : 0;

@@ -8,7 +8,6 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.VersionVector;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.RandomReplicas;
@@ -27,7 +26,7 @@ class OverwriteTest {
     private static final DocumentKey KEY = TestStore.key("x");
 
     private final Names names = new Names();
-    private final RecordWriter writer = new RecordWriter(names, Ablation.NONE);
+    private final RecordWriter writer = new RecordWriter(names);
     private final Random random = new Random(1);
     private final ValueGenerator values = new ValueGenerator(1);
     private int overwritten;
@@ -37,7 +36,7 @@ class OverwriteTest {
     void documents_of_any_shape_get_the_bytes_that_the_kernel_gives_them() {
         for (int i = 0; i < 1_000; i++) {
             Document document = new Document();
-            Edit edit = document.edit(new Dot(1L << 40, new Actor(1, 2)), Ablation.NONE);
+            Edit edit = document.edit(new Dot(1L << 40, new Actor(1, 2)));
             edit.insert(false);
             new TypedFields(Typing.FLEXIBLE).insert(edit, values.struct(3));
             for (int field = random.nextInt(30); field > 0; field--) {
@@ -69,7 +68,7 @@ class OverwriteTest {
         for (int i = 0; i < transactions; i++) {
             VersionVector before = record.vv();
             Dot event = new Dot(before.maxHlc() + 1 + random.nextInt(1 << 20), new Actor(1, random.nextInt(4)));
-            Record pending = Record.pending(names, Ablation.NONE, KEY, statement(record, event, before));
+            Record pending = Record.pending(names, KEY, statement(record, event, before));
             record = stored(statement(pending, event, before), record.commit() + 1);
         }
     }
@@ -78,7 +77,7 @@ class OverwriteTest {
         Typing typing = random.nextInt(4) == 0 ? Typing.STRICT : Typing.FLEXIBLE;
         List<Modification> modifications = modifications(record.view());
         Document document = record.document();
-        Edit edit = document.edit(event, before, Ablation.NONE);
+        Edit edit = document.edit(event, before);
         modifications.forEach(modification -> new TypedFields(typing).modify(edit, modification, record));
         Encoded cells = writer.encode(document, Arrivals.PENDING, event.hlc());
 
@@ -107,6 +106,6 @@ class OverwriteTest {
     }
 
     private Record stored(Encoded encoded, long commit) {
-        return Record.read(names, Ablation.NONE, Keys.document(1, KEY.id()), KEY, encoded.at(commit));
+        return Record.read(names, Keys.document(1, KEY.id()), KEY, encoded.at(commit));
     }
 }

@@ -10,7 +10,6 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.Reading;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.index.IndexSet;
@@ -38,24 +37,14 @@ class RecordTest {
 
     private static final DocumentKey KEY = TestStore.key("x");
     private final Names names = new Names();
-    private final RecordWriter writer = new RecordWriter(names, Ablation.NONE);
+    private final RecordWriter writer = new RecordWriter(names);
 
     private Record record(byte[] bytes) {
         Snapshot none = new MemoryStorage().snapshot();
         Metadata.Identity identity = new Metadata.Identity("test", new byte[33], new StoreId(1, 2), 0);
-        Image image = new Image(
-                none,
-                names,
-                Metadata.Head.NONE,
-                identity,
-                0,
-                1,
-                0,
-                Recent.NONE,
-                IndexSet.NONE,
-                FeedSet.NONE,
-                Ablation.NONE);
-        return Record.read(image.names(), image.ablation(), Keys.document(1, KEY.id()), KEY, bytes);
+        Image image =
+                new Image(none, names, Metadata.Head.NONE, identity, 0, 1, 0, Recent.NONE, IndexSet.NONE, FeedSet.NONE);
+        return Record.read(image.names(), Keys.document(1, KEY.id()), KEY, bytes);
     }
 
     @Test
@@ -100,7 +89,7 @@ class RecordTest {
                 continue;
             }
             Document document = new Document();
-            Edit edit = document.edit(dot, Ablation.NONE);
+            Edit edit = document.edit(dot);
             edit.insert(true);
             assertThat(document.hasOnlyExist()).isTrue();
             Encoded direct = writer.inserted(document.copy(), fields, typing.objects());
@@ -125,7 +114,7 @@ class RecordTest {
         assertThat(again.slots()).isEqualTo(document.slots());
         assertThat(again.arrivals()).isEqualTo(document.arrivals());
         assertThat(again.hint()).isEqualTo(document.hint());
-        Reading reading = document.reading(Ablation.NONE);
+        Reading reading = document.reading();
         assertThat(record.isTombstone()).isEqualTo(document.isTombstone());
         assertThat(record.isVisible(false)).isEqualTo(document.visible(false));
         assertThat(record.isVisible(true)).isEqualTo(document.visible(true));
@@ -146,8 +135,8 @@ class RecordTest {
             Document decided = document.copy();
             Document applied = document.copy();
             Dot dot = new Dot(document.vv().maxHlc() + 1, new Actor(1, 7));
-            decided.edit(dot, Ablation.NONE).set(Path.of("a"), Value.of(seed));
-            applied.edit(dot, Ablation.NONE).set(Path.of("a"), Value.of(seed));
+            decided.edit(dot).set(Path.of("a"), Value.of(seed));
+            applied.edit(dot).set(Path.of("a"), Value.of(seed));
             applied.stamp(99);
             byte[] early =
                     writer.encode(decided, Arrivals.PENDING, Long.MAX_VALUE).at(99);
@@ -159,7 +148,7 @@ class RecordTest {
     @Test
     void the_tail_of_a_document_written_at_once_is_short_however_many_fields_it_has() {
         Document document = new Document();
-        Edit edit = document.edit(new Dot(1L << 57, new Actor(1, 7)), Ablation.NONE);
+        Edit edit = document.edit(new Dot(1L << 57, new Actor(1, 7)));
         edit.insert(false);
         for (int i = 0; i < 20; i++) {
             edit.set(Path.of("field" + i), Value.of(i));
@@ -167,8 +156,7 @@ class RecordTest {
         Encoded whole = writer.encode(document, Arrivals.PENDING, 0);
         assertThat(whole.body().length - whole.valueBytes()).isEqualTo(16);
         document.stamp(1000);
-        document.edit(new Dot((1L << 57) + (60_000L << 16), new Actor(1, 7)), Ablation.NONE)
-                .set(Path.of("field3"), Value.of(99));
+        document.edit(new Dot((1L << 57) + (60_000L << 16), new Actor(1, 7))).set(Path.of("field3"), Value.of(99));
         Encoded updated = writer.encode(document, Arrivals.PENDING, 0);
         assertThat(updated.body().length - updated.valueBytes()).isLessThanOrEqualTo(16 + 9 + 21);
     }
@@ -258,7 +246,7 @@ class RecordTest {
     /** What a statement sees, worked out from the reading by the words of the specification. */
     private static final class Seen {
         static Value.Struct of(Document document, Typing typing) {
-            return branch(document.reading(Ablation.NONE).root(), Path.ROOT, typing);
+            return branch(document.reading().root(), Path.ROOT, typing);
         }
 
         private static Value.Struct branch(Node.Branch branch, Path path, Typing typing) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.TestStore;
 import io.ibid.core.store.decision.Reaper;
 import io.ibid.core.store.image.CommitChain;
@@ -35,11 +34,7 @@ class ResumptionTest {
         Message.Resume resume = new Message.Resume(storeId, commit, chain, List.of(), Message.NO_TAGS, List.of());
         try (Published published = store.store.published()) {
             Message.Reset reset = Resumption.checkToken(
-                    resume,
-                    List.of(),
-                    new FilterTags(new Access(remote.peerKey(), false), remote),
-                    published,
-                    Ablation.NONE);
+                    resume, List.of(), new FilterTags(new Access(remote.peerKey(), false), remote), published);
             return reset == null ? null : reset.reason();
         }
     }

@@ -8,7 +8,6 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -31,7 +30,7 @@ class EntryBytesTest {
     private void edit(int fields, String value) {
         hlc += HybridClock.at(5_000);
         commit++;
-        Edit edit = document.edit(new Dot(hlc, actor), Ablation.NONE);
+        Edit edit = document.edit(new Dot(hlc, actor));
         if (fields > 1) {
             edit.exist();
         }

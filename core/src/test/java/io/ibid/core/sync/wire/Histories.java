@@ -8,7 +8,6 @@ import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Hint;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -70,11 +69,11 @@ final class Histories {
         Document document = replicas.get(at);
         commit++;
         if (random.nextInt(3) == 0) {
-            document.merge(replicas.get(random.nextInt(replicas.size())).extract(Known.NOTHING), commit, Ablation.NONE);
+            document.merge(replicas.get(random.nextInt(replicas.size())).extract(Known.NOTHING), commit);
             return;
         }
         hlc += random.nextInt(4) == 0 ? random.nextLong(1L << 40) + 1 : 1;
-        Edit edit = document.edit(new Dot(hlc, actors.get(at)), Ablation.NONE);
+        Edit edit = document.edit(new Dot(hlc, actors.get(at)));
         Path path = PATHS.get(random.nextInt(PATHS.size()));
         switch (random.nextInt(10)) {
             case 0 -> edit.insert(false);

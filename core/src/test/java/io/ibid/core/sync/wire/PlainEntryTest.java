@@ -10,7 +10,6 @@ import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Edit;
 import io.ibid.core.crdt.Known;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.RandomReplicas;
 import io.ibid.core.store.record.DocumentKey;
@@ -57,7 +56,7 @@ final class PlainEntryTest {
 
     private static Document generated(ValueGenerator values) {
         Document document = new Document();
-        Edit edit = document.edit(new Dot(1_000, new Actor(1, 1)), Ablation.NONE);
+        Edit edit = document.edit(new Dot(1_000, new Actor(1, 1)));
         edit.insert(false);
         for (Path path : PATHS) {
             if (values.random().nextInt(4) > 0) {
@@ -78,7 +77,7 @@ final class PlainEntryTest {
         int plainOnes = 0;
         for (Document document : documents()) {
             DocumentKey key = key(count++ % 5);
-            Record record = Record.of(key, document, Ablation.NONE);
+            Record record = Record.of(key, document);
             PlainFields plain = PlainFields.of(record, shapes);
             if (plain == null) {
                 fromRecords.append(key, record.document().extract(Known.NOTHING));
@@ -159,7 +158,7 @@ final class PlainEntryTest {
             deep = new Value.Array(List.of(deep));
         }
         Document document = new Document();
-        Edit edit = document.edit(new Dot(1_000, new Actor(1, 1)), Ablation.NONE);
+        Edit edit = document.edit(new Dot(1_000, new Actor(1, 1)));
         edit.insert(false);
         edit.set(Path.of("field"), deep);
         document.stamp(1);
@@ -173,7 +172,7 @@ final class PlainEntryTest {
     }
 
     private static List<Message.Entry> read(byte[] bytes) {
-        return new LaneReader(new DictionaryReader(0), Ablation.NONE).feed(new ByteReader(bytes));
+        return new LaneReader(new DictionaryReader(0)).feed(new ByteReader(bytes));
     }
 
     /** Null for what a frame's reader reports as a violation of the protocol. */
@@ -187,10 +186,10 @@ final class PlainEntryTest {
 
     private static void assertStoredAsMerged(Message.Entry entry) {
         Document merged = new Document();
-        merged.merge(entry.delta(), Arrivals.PENDING, Ablation.NONE);
-        assertThat(entry.plain().toRecord(KEY, Ablation.NONE))
+        merged.merge(entry.delta(), Arrivals.PENDING);
+        assertThat(entry.plain().toRecord(KEY))
                 .usingRecursiveComparison()
                 .comparingOnlyFields("flags", "bytes")
-                .isEqualTo(Record.of(KEY, merged, Ablation.NONE));
+                .isEqualTo(Record.of(KEY, merged));
     }
 }

@@ -4,7 +4,6 @@ import static io.ibid.core.threshold.ReplicationThreshold.LOG_BATCH_BYTES;
 
 import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Catalogue;
@@ -152,6 +151,6 @@ public record DatabaseOptions(
                 values.get(Catalogue.STAGING_BYTES_MAX),
                 leadership == null ? unitBytesMax : LOG_BATCH_BYTES.cap(unitBytesMax),
                 values.get(Catalogue.TOMBSTONE_TTL_ENABLED) ? values.get(Catalogue.TOMBSTONE_TTL_HOURS) : 0);
-        return new DatabaseConfig(identity, Ablation.NONE, initial, sync);
+        return new DatabaseConfig(identity, initial, sync);
     }
 }

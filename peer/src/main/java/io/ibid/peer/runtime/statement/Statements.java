@@ -4,7 +4,6 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Sibling;
 import io.ibid.core.database.Database;
 import io.ibid.core.database.requests.Request;
-import io.ibid.core.error.Ablation;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
@@ -152,7 +151,7 @@ public final class Statements {
             Record known = snapshot.record(document);
             return known == null
                     ? List.of()
-                    : known.document().siblings(field, Ablation.NONE).stream()
+                    : known.document().siblings(field).stream()
                             .map(Sibling::value)
                             .toList();
         }

@@ -3,7 +3,6 @@ package io.ibid.peer.runtime.folder;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.core.error.Ablation;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.StoreIdentity;
@@ -53,8 +52,7 @@ class RestoredFolderTest {
                 directory.durable(),
                 new StoreIdentity("t", directory.identity().devicePublicKey()),
                 new SystemClock(),
-                new SecureRandomness(),
-                Ablation.NONE)) {
+                new SecureRandomness())) {
             return store.storeId();
         } finally {
             directory.close();
