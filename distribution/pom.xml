@@ -18,6 +18,7 @@
 
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-cli</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 
   <build>
@@ -38,6 +39,18 @@
               <arguments>
                 <argument>-cp</argument><classpath/><argument>io.ibid.cli.Main</argument>
                 <argument>completion</argument><argument>--out</argument><argument>ibid.bash</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>manual</id>
+            <phase>prepare-package</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>-XX:TieredStopAtLevel=1</argument><argument>src/build/CopyManual.java</argument>
+                <argument>..</argument><argument>${project.build.directory}/manual</argument>
               </arguments>
             </configuration>
           </execution>

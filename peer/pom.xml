@@ -69,7 +69,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- The launcher reads target/fast/classpath. -->
+      <!-- ArchiveTest compares `ibid classpath` with this list. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

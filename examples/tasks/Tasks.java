@@ -39,8 +39,9 @@ public final class Tasks {
 
     public static void main(String[] args) throws Exception {
         Map<String, String> options = options(args);
-        try (Ditto ditto = open(options);
-                Terminal terminal = TerminalBuilder.builder().dumb(true).build()) {
+        // The database closes first, so that its observer never prints to a closed terminal.
+        try (Terminal terminal = TerminalBuilder.builder().dumb(true).build();
+                Ditto ditto = open(options)) {
             LineReader reader = LineReaderBuilder.builder()
                     .terminal(terminal)
                     .completer(new StringsCompleter("add", "done", "undo", "remove", "list", "quit"))

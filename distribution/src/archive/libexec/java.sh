@@ -58,6 +58,14 @@ choose_java_options() {
   if [ -t 0 ] && [ -t 1 ]; then java_options="$java_options -Dibid.interactive=true"; fi
 }
 
+# If the arguments after the folder $1 are `example NAME`, sets example to that program's source in $1/examples. Returns 1 otherwise.
+find_example() {
+  [ "${2:-}" = example ] || return 1
+  case ${3:-} in '' | *[!a-z]*) return 1 ;; esac
+  for example in "$1/examples/$3"/*.java; do [ -f "$example" ] && return; done
+  return 1
+}
+
 # Sets class_cache to the file in the folder $1 that this Java starts from: its ahead-of-time cache, or before Java 25 a class data
 # sharing archive. Java 25.0.3 and older would run the cached classes of a jar that has changed since (JDK-8377932). So the name has a
 # checksum of the names and sizes of the jars in the folder $2, and of Java's release.

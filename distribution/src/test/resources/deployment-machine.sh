@@ -42,7 +42,7 @@ unit_value() { sed -n "s/^$2=//p" "$ROOT/etc/systemd/system/$1.service"; }
 
 exec_unit() {
   [ "$(unit_value "$1" User)" = ibid ]
-  unset IBID_API_KEY SERVER
+  unset IBID_API_KEY IBID_URL IBID_URL_CA
   set -af
   eval "export $(unit_value "$1" Environment) PATH"
   for file in $(unit_value "$1" EnvironmentFile); do . "$file"; done

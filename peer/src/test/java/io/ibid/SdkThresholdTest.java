@@ -389,7 +389,7 @@ class SdkThresholdTest {
                         .doesNotContain("first");
             }
 
-            assertThat(Device.shortened("x".repeat(23) + "é")).isEqualTo("x".repeat(23));
+            assertThat(Device.shortened("x".repeat(255) + "é")).isEqualTo("x".repeat(255));
             assertThat(Device.shortened("till")).isEqualTo("till");
             ditto.getPresence().setPeerMetadata(Map.of("a", "b"));
             ditto.getSmallPeerInfo().setMetadata(Map.of("a", "b"));

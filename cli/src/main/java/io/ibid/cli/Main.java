@@ -9,8 +9,6 @@ import io.ibid.cli.admin.RevocationsCommand;
 import io.ibid.cli.admin.StatusCommand;
 import io.ibid.cli.admin.SubscriptionsCommand;
 import io.ibid.cli.checkout.BenchCommand;
-import io.ibid.cli.checkout.ClasspathCommand;
-import io.ibid.cli.checkout.ExampleCommand;
 import io.ibid.cli.checkout.InstallCommand;
 import io.ibid.cli.checkout.PackageCommand;
 import io.ibid.cli.checkout.SimulateCommand;
@@ -77,18 +75,14 @@ import picocli.CommandLine.UnmatchedArgumentException;
             CheckCommand.class,
             KeygenCommand.class,
             KafkaCommand.class,
+            ClasspathCommand.class,
+            ExampleCommand.class,
             CompletionCommand.class
         })
 public final class Main implements Runnable {
     /** The commands that need the sources, the build, the benchmarks or the simulator. */
     private static final List<Class<?>> CHECKOUT_COMMANDS = List.of(
-            PackageCommand.class,
-            InstallCommand.class,
-            ClasspathCommand.class,
-            ExampleCommand.class,
-            TestCommand.class,
-            SimulateCommand.class,
-            BenchCommand.class);
+            PackageCommand.class, InstallCommand.class, TestCommand.class, SimulateCommand.class, BenchCommand.class);
 
     @CommandLine.Option(
             names = {"-V", "--version"},

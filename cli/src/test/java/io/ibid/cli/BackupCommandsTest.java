@@ -1,6 +1,7 @@
 package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ibid.cli.client.ApiClient;
@@ -26,6 +27,7 @@ import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -35,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -98,6 +101,27 @@ class BackupCommandsTest {
     private static String succeeded(Ended ended) {
         assertThat(ended.code()).as(ended.err()).isZero();
         return ended.out().strip();
+    }
+
+    @Test
+    void restored_files_get_the_owner_of_the_data_folder() throws Exception {
+        assumeTrue(System.getProperty("user.name").equals("root"), "only root can give files away");
+        try (Served served = new Served("server")) {
+            run(served.database, "INSERT INTO cars DOCUMENTS ({'_id': 1})");
+            succeeded(remote(KEY, "backup", path("one.backup")));
+        }
+        Path data = Files.createDirectory(folder.resolve("restored"));
+        UserPrincipal service =
+                data.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("nobody");
+        Files.setOwner(data, service);
+
+        restore("one.backup", "restored");
+
+        try (Stream<Path> files = Files.walk(data)) {
+            assertThat(files)
+                    .contains(data.resolve("demo/ditto_auth/device_key"))
+                    .allSatisfy(file -> assertThat(Files.getOwner(file)).isEqualTo(service));
+        }
     }
 
     private void restore(String file, String data) {

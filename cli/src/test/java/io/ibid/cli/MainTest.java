@@ -2,10 +2,14 @@ package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -98,7 +102,25 @@ class MainTest {
     @Test
     void an_example_that_does_not_exist_is_told_from_those_that_do() {
         assertThat(run("example", "dance", "ann")).isEqualTo(2);
-        assertThat(err.toString()).startsWith("error: there is no example dance: tasks, chat or till");
+        assertThat(err.toString()).startsWith("error: there is no example dance: tasks, chat, till, shops or serial");
+    }
+
+    @Test
+    void the_help_names_every_example() throws IOException {
+        try (Stream<Path> sources = Files.find(
+                Path.of("../examples"), 2, (file, unused) -> file.toString().endsWith(".java"))) {
+            assertThat(sources.map(source -> source.getParent().getFileName().toString()))
+                    .containsExactlyInAnyOrder(ExampleCommand.NAMES.split(", | or "));
+        }
+    }
+
+    /** The list of commands shows only the first line of each description. */
+    @Test
+    void the_summary_of_each_command_is_a_whole_sentence() {
+        assertThat(Main.commandLine().getSubcommands().values())
+                .filteredOn(command -> !command.getCommandName().equals("help"))
+                .map(command -> command.getCommandSpec().usageMessage().description()[0])
+                .allMatch(summary -> summary.endsWith("."));
     }
 
     @Test

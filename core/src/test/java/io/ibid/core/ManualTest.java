@@ -75,7 +75,11 @@ class ManualTest {
 
     @Test
     void every_link_leads_to_a_file_and_a_heading() throws IOException {
-        List<Link> links = pages(ROOT).stream().flatMap(Page::links).toList();
+        List<Link> links = pages(ROOT).stream()
+                .filter(page ->
+                        !page.file().endsWith("archive/README.md")) // ArchiveTest follows its links in the archive
+                .flatMap(Page::links)
+                .toList();
         assertThat(links).hasSizeGreaterThan(100);
         assertThat(links.stream().filter(ManualTest::isBroken)).isEmpty();
     }

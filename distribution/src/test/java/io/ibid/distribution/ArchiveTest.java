@@ -81,6 +81,55 @@ class ArchiveTest {
     }
 
     @Test
+    void the_class_path_has_the_sdk_and_exactly_its_dependencies() throws Exception {
+        Path listed = Project.ROOT
+                .resolve("peer")
+                .resolve(Project.ROOT.resolve("distribution").relativize(ARCHIVES));
+        String expected =
+                Files.readString(listed.resolve("classpath")).strip() + ":ibid-peer-" + Project.VERSION + ".jar";
+        Path lib = archive.home().toRealPath().resolve("lib");
+        assertThat(archive.ibid(folder, "classpath").output().strip().split(":"))
+                .containsExactlyInAnyOrderElementsOf(Stream.of(expected.split(":"))
+                        .map(jar -> lib.resolve(name(Path.of(jar))).toString())
+                        .toList());
+    }
+
+    @Test
+    void the_manual_is_complete_and_its_links_lead_to_files_of_the_archive() throws IOException {
+        assertThat(files(archive.home().resolve("docs"))).isEqualTo(files(Project.ROOT.resolve("docs")));
+        assertThat(archive.home().resolve("README.md"))
+                .content()
+                .contains("(docs/README.md)", "(examples/deploy/README.md)", "ibid classpath");
+        Pattern link = Pattern.compile("]\\((?![a-z]+:)([^)#\\s]+)");
+        List<Path> linked = new ArrayList<>();
+        for (Path file : files(archive.home())) {
+            Path page = archive.home().resolve(file);
+            if (name(page).endsWith(".md")) {
+                link.matcher(Files.readString(page))
+                        .results()
+                        .forEach(it -> linked.add(page.resolveSibling(it.group(1))));
+            }
+        }
+        assertThat(linked).hasSizeGreaterThan(100).allMatch(Files::exists);
+    }
+
+    @Test
+    void an_example_runs() throws Exception {
+        Command tasks = archive.ibid(folder, "example", "tasks", "--data", "ann");
+        assertThat(tasks.with("JAVA_HOME", Command.JDK).reading("quit\n").output())
+                .contains("add TEXT");
+    }
+
+    private static List<Path> files(Path root) throws IOException {
+        try (Stream<Path> files = Files.walk(root)) {
+            return files.filter(Files::isRegularFile)
+                    .map(root::relativize)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Test
     void every_library_is_listed_with_a_licence_whose_text_is_there() throws IOException {
         Path licenses = archive.home().resolve("licenses");
         String list = Files.readString(licenses.resolve("README.md"));

@@ -3,6 +3,7 @@ package io.ibid.distribution;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ibid.testkit.Programs;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -105,11 +106,51 @@ class FreshCloneTest {
 
     @Test
     void a_project_with_the_native_library_of_one_platform_adds_at_most_30_mb() throws Exception {
+        List<File> jars = assertProjectRuns(forThisPlatform("<classifier>"));
+        assertThat(jars.stream().mapToLong(File::length).sum()).isLessThanOrEqualTo(30_000_000);
+    }
+
+    /** The page's first two lines, and then those for one platform. Only the local repository differs. */
+    @Test
+    void the_documented_gradle_lines_build_the_readmes_program() throws Exception {
+        Path gradle = Programs.require("gradle");
+        String basic = Project.documented("mavenLocal()");
+        String onePlatform = basic.lines().findFirst().orElseThrow() + "\n" + forThisPlatform("exclude(group");
+        assertThat(runWithGradle(gradle, basic)).contains("rocksdbjni-").doesNotContain("ibid-rocksdb-");
+        assertThat(runWithGradle(gradle, onePlatform)).contains("ibid-rocksdb-").doesNotContain("rocksdbjni-");
+    }
+
+    /** Returns the program's class path. */
+    private String runWithGradle(Path gradle, String lines) throws Exception {
+        Project.writeReadmeProgram(folder.resolve("src/main/java"));
+        Files.delete(folder.resolve("src/main/java/module-info.java"));
+        Files.writeString(folder.resolve("settings.gradle.kts"), "");
+        Files.writeString(folder.resolve("build.gradle.kts"), """
+            plugins { java }
+            %s
+            file("libraries.txt").writeText(configurations.runtimeClasspath.get().asPath)
+            """.formatted(lines));
+        new Command(
+                        folder,
+                        gradle,
+                        "--no-daemon",
+                        "--gradle-user-home",
+                        folder.resolve("gradle"),
+                        "-Dmaven.repo.local=" + repository,
+                        "classes")
+                .output();
+        String path = Files.readString(folder.resolve("libraries.txt"))
+                + File.pathSeparator
+                + folder.resolve("build/classes/java/main");
+        Project.assertReadmeProgramRuns(
+                folder, Command.JDK, "--enable-native-access=ALL-UNNAMED", "-cp", path, "app.TwoPeers");
+        return path;
+    }
+
+    private static String forThisPlatform(String documentedText) throws IOException {
         String system = System.getProperty("os.name").startsWith("Mac") ? "macos" : "linux";
         String processor = System.getProperty("os.arch").equals("aarch64") ? "arm64" : "x64";
-        List<File> jars =
-                assertProjectRuns(Project.documented("<classifier>").replace("linux-x64", system + "-" + processor));
-        assertThat(jars.stream().mapToLong(File::length).sum()).isLessThanOrEqualTo(30_000_000);
+        return Project.documented(documentedText).replace("linux-x64", system + "-" + processor);
     }
 
     /** Builds the README's program, runs it on the class path, on the module path and in a Spring Boot jar, and returns its libraries. */

@@ -24,7 +24,7 @@ final class Project {
         return codeBlock(ROOT.resolve("docs/guide/install.md"), text);
     }
 
-    private static String codeBlock(Path page, String text) throws IOException {
+    static String codeBlock(Path page, String text) throws IOException {
         return Pattern.compile("```\\w*\\n(.*?)```", Pattern.DOTALL)
                 .matcher(Files.readString(page))
                 .results()

@@ -144,13 +144,13 @@ class LifecycleAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_device_name_is_cut_to_24_bytes_of_whole_characters() {
-        ditto.setDeviceName("0123456789012345678901234");
-        assertThat(ditto.getDeviceName()).isEqualTo("012345678901234567890123");
-        ditto.setDeviceName("ööööööööööööö");
-        assertThat(ditto.getDeviceName()).isEqualTo("öööööööööööö");
-        ditto.setDeviceName("12345678901234567890123😀");
-        assertThat(ditto.getDeviceName()).isEqualTo("12345678901234567890123");
+    void a_device_name_is_cut_to_256_bytes_of_whole_characters() {
+        ditto.setDeviceName("x".repeat(256));
+        assertThat(ditto.getDeviceName()).hasSize(256);
+        ditto.setDeviceName("ö".repeat(129));
+        assertThat(ditto.getDeviceName()).isEqualTo("ö".repeat(128));
+        ditto.setDeviceName("x".repeat(253) + "😀");
+        assertThat(ditto.getDeviceName()).isEqualTo("x".repeat(253));
     }
 
     @Test

@@ -123,7 +123,11 @@ final class Features {
     }
 
     private void addKeys() {
-        PerDatabase<ApiKeys> keys = databases.attach(database -> new ApiKeys(database.open(), options.clock()));
+        PerDatabase<ApiKeys> keys = databases.attach(database -> {
+            ApiKeys opened = new ApiKeys(database.open(), options.clock());
+            metrics.addKeys(database, opened);
+            return opened;
+        });
         verifiers.add((database, credential) -> keys.of(database).verify(credential));
         KeysHandler handler = new KeysHandler(keys, audit, options.clock());
         routes.add(Route.database(GET, "/api/v5/whoami", Role.READ, WhoAmI::send));

@@ -4,10 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.ibid.acceptance.Launched;
+import io.ibid.acceptance.UnpackedArchive;
 import io.ibid.acceptance.processes.Child;
 import io.ibid.testkit.Programs;
-import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -16,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,8 +25,15 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleStartTest {
     private static final String TOKEN = "the-token-of-ann";
 
+    private static Path launcherFolder;
+
     @TempDir
     private Path folder;
+
+    @BeforeAll
+    static void installIbid(@TempDir Path home) throws IOException {
+        launcherFolder = UnpackedArchive.layOut(home);
+    }
 
     @Test
     void an_empty_database_shows_a_java_program_that_connects(ConsoleBrowser browser, Site site) throws Exception {
@@ -111,10 +118,7 @@ class ConsoleStartTest {
 
     private void runJavaProgram(ConsoleBrowser browser, Site site) throws IOException, InterruptedException {
         Files.writeString(folder.resolve("Hello.java"), code(browser, "Hello.java"));
-        String ibid = "ibid() { [ \"$1\" = classpath ] && echo \"$IBID_CLASS_PATH\"; }; exec ";
-        Process app = bash(
-                ibid + code(browser, "Command"),
-                Map.of("IBID_CLASS_PATH", Launched.CLASS_PATH, "JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"));
+        Process app = bash("exec " + code(browser, "Command"), Map.of("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1"));
         try {
             browser.await("the note of the app", () -> hasNote(site, "Hello from Java") || !app.isAlive());
             assertThat(app.isAlive()).as(Files.readString(errors())).isTrue();
@@ -147,8 +151,9 @@ class ConsoleStartTest {
         environment.put("IBID_LAN_INTERFACES", "none");
         environment.put("TOKEN", TOKEN);
         environment.put("no_proxy", "127.0.0.1");
-        environment.put(
-                "PATH", Path.of(System.getProperty("java.home"), "bin") + File.pathSeparator + environment.get("PATH"));
+        String jdk = System.getProperty("java.home");
+        environment.put("JAVA_HOME", jdk);
+        environment.put("PATH", launcherFolder + ":" + jdk + "/bin:" + environment.get("PATH"));
         return builder.start();
     }
 

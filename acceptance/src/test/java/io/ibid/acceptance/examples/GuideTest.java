@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Follows the guide: saves the programs of its pages, and runs their commands as processes. Only the ports differ. */
+/** Follows the guide: saves the programs of its pages, and runs their commands as processes. Only the ports differ. {@code GettingStartedTest} follows the first page. */
 @Tag("slow")
 @Timeout(300)
 final class GuideTest {
@@ -39,19 +39,6 @@ final class GuideTest {
     @AfterEach
     void endAll() {
         started.forEach(Example::close);
-    }
-
-    @Test
-    void two_apps_share_their_notes() throws Exception {
-        read("getting-started.md");
-        run("ibid serve ").says("ready http=");
-        Example ann = run("Notes.java ann");
-        Example bob = run("Notes.java bob");
-        ann.type("buy milk");
-        bob.says("--- 1 notes\n{\"author\":\"ann\",\"text\":\"buy milk\"}");
-        run("ibid dql --url ").says("buy milk");
-        ann.endInput();
-        assertThat(ann.ended()).isZero();
     }
 
     @Test

@@ -107,6 +107,23 @@ class MetricsTest {
     }
 
     @Test
+    void the_first_expiry_of_a_key_is_shown_until_that_key_is_revoked() throws Exception {
+        server.post("/api/v5/keys", "{\"name\":\"lasting\",\"role\":\"read\",\"expires\":\"never\"}");
+        awaitSamples("ibid_server_key_expiry_seconds{database=\"demo\"} +Inf");
+        server.post("/api/v5/keys", "{\"name\":\"late\",\"role\":\"read\",\"expires\":\"9d\"}");
+        server.post("/api/v5/keys", "{\"name\":\"early\",\"role\":\"read\",\"expires\":\"2d\"}");
+        assertThat(daysToFirstExpiry()).isBetween(1.9, 2.0);
+        server.send("DELETE", "/api/v5/keys/early", KEY, "");
+        assertThat(daysToFirstExpiry()).isBetween(8.9, 9.0);
+    }
+
+    private double daysToFirstExpiry() throws Exception {
+        String seconds =
+                server.get("/metrics", KEY).body().replaceFirst("(?s).*key_expiry_seconds\\{[^}]*} (\\S+).*", "$1");
+        return Double.parseDouble(seconds) / 86_400;
+    }
+
+    @Test
     void a_restricted_key_is_refused() throws Exception {
         Value.Struct created = server.post(
                 "/api/v5/keys",

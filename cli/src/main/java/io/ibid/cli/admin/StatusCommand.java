@@ -32,8 +32,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "status",
         description = {
-            "Show a database's collections, its remote peers and their progress, each configured address with its last error,",
-            "its subscriptions, the documents that do not sync, and a drawing of the mesh.",
+            "Show a database's collections, remote peers and subscriptions, and what does not sync.",
+            "It includes each peer's progress, the last error of each configured address, and a drawing of the mesh.",
             "In a cluster it also shows the servers, each database's leader, and the lag of its followers.",
             "With --data it shows what is stored, with --url what a running server or peer knows."
         },

@@ -100,7 +100,7 @@ public final class BackupCommand implements Callable<Integer> {
             throw CommandFailure.usage(
                     "name a running server with --url URL, or the folder of a stopped one with --data DIR");
         }
-        if (data != null && server.hasUrl()) {
+        if (data != null && server.hasUrlOption()) {
             throw CommandFailure.usage("--data and --url cannot be used together");
         }
         if (data != null) {

@@ -76,7 +76,7 @@ public final class DatabaseChoice {
 
     /** Opens the server or peer at the URL; a folder that nobody serves is an error. */
     public StatementClient openServed() {
-        if (!server.hasUrl()) {
+        if (data == null ? !server.hasUrl() : !server.hasUrlOption()) {
             throw CommandFailure.usage("this command needs a running server or peer; pass --url URL");
         }
         return open();
@@ -103,7 +103,7 @@ public final class DatabaseChoice {
         if (data == null) {
             return null;
         }
-        if (server.hasUrl()) {
+        if (server.hasUrlOption()) {
             throw CommandFailure.usage("--data and --url cannot be used together");
         }
         server.requireNoClientOptions();

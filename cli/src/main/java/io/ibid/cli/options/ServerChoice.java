@@ -11,7 +11,8 @@ public final class ServerChoice {
     @Option(
             names = "--url",
             paramLabel = "URL",
-            description = "The URL of a running server or peer, such as http://127.0.0.1:4080.")
+            description =
+                    "The URL of a running server or peer, such as http://127.0.0.1:4080. Default: the environment variable IBID_URL.")
     private @Nullable String url;
 
     @Option(
@@ -25,11 +26,16 @@ public final class ServerChoice {
             paramLabel = "FILE",
             description =
                     "PEM file of the CA to trust for an https --url, such as the server's DIR/ca.pem. Default: the"
-                            + " system's CAs.")
+                            + " system's CAs; for IBID_URL, the environment variable IBID_URL_CA if it is set.")
     private @Nullable Path ca;
 
-    public boolean hasUrl() {
+    /** Whether {@code --url} is given. {@code --data} wins over the variable. */
+    public boolean hasUrlOption() {
         return url != null;
+    }
+
+    public boolean hasUrl() {
+        return url != null || variable("IBID_URL") != null;
     }
 
     /** Refuses the options that mean nothing without a URL. */
@@ -45,9 +51,21 @@ public final class ServerChoice {
      * @param database null: the one that the URL addresses
      */
     public ApiClient connect(@Nullable String database) {
-        if (url == null) {
+        String target = url == null ? variable("IBID_URL") : url;
+        if (target == null) {
             throw CommandFailure.usage("this command needs a running server or peer; pass --url URL");
         }
-        return new ApiClient(url, database, apiKey == null ? System.getenv("IBID_API_KEY") : apiKey, ca);
+        return new ApiClient(target, database, apiKey == null ? System.getenv("IBID_API_KEY") : apiKey, trustedCa());
+    }
+
+    /** The variable is not {@code IBID_CA}, which is an option of {@code serve}. */
+    private @Nullable Path trustedCa() {
+        String file = ca == null && url == null ? variable("IBID_URL_CA") : null;
+        return file == null ? ca : Path.of(file);
+    }
+
+    private static @Nullable String variable(String name) {
+        String value = System.getenv(name);
+        return value == null || value.isEmpty() ? null : value;
     }
 }

@@ -17,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,7 @@ final class ServiceLifecycle implements AutoCloseable {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final StringBuilder ready = new StringBuilder("ready");
     private @Nullable Server server;
+    private @Nullable String consoleUrl;
 
     ServiceLifecycle(DatabaseOptions main, ProcessOptions service, PrintWriter out, PrintWriter err) {
         this.main = main;
@@ -61,11 +63,21 @@ final class ServiceLifecycle implements AutoCloseable {
                 .append(started.scheme())
                 .append("://")
                 .append(new Address(started.host(), started.port()));
+        consoleUrl = started.scheme() + "://" + new Address(browserHost(started.host(), options.tls()), started.port())
+                + "/";
         String generated = started.generatedApiKey();
         if (generated != null) {
             err.println("The API key of this server is " + generated
                     + " (it is shown this once; --api-key or IBID_OPERATOR_KEY sets another).");
         }
+    }
+
+    /** A browser cannot open a wildcard address. */
+    private static String browserHost(String host, TlsChoice tls) {
+        if (tls instanceof TlsChoice.FromOwnAuthority(List<String> names) && !names.isEmpty()) {
+            return names.getFirst();
+        }
+        return host.matches("[0.:]+") ? "localhost" : host;
     }
 
     void announcePeerPort(String address) {
@@ -89,6 +101,10 @@ final class ServiceLifecycle implements AutoCloseable {
     int serve() {
         CountDownLatch closed = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> end(closed), "ibid-shutdown"));
+        if (main.server()) {
+            err.println("The console is at " + consoleUrl);
+            err.flush();
+        }
         out.println(ready.append(" database=").append(main.databaseId()));
         out.flush();
         try {

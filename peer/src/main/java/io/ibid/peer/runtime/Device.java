@@ -2,6 +2,7 @@ package io.ibid.peer.runtime;
 
 import static io.ibid.core.threshold.SdkThreshold.DEVICE_NAME_BYTES;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.peer.Release;
 import java.io.IOException;
@@ -12,9 +13,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
+import org.slf4j.Logger;
 
 /** The machine that this process runs on, as other peers are told of it. */
 public final class Device {
+    private static final Logger LOG = Logs.of(Device.class);
 
     private Device() {}
 
@@ -70,12 +73,17 @@ public final class Device {
         }
     }
 
-    /** As much of a name as fits, whole characters. */
+    /** Returns as many whole characters of a name as other peers accept, and warns if that is not all. */
     public static String shortened(String name) {
         CharBuffer in = CharBuffer.wrap(name);
         ByteBuffer out = ByteBuffer.allocate(DEVICE_NAME_BYTES.intValue());
-        DEVICE_NAME_BYTES.observe(
-                StandardCharsets.UTF_8.newEncoder().encode(in, out, true).isOverflow());
+        if (DEVICE_NAME_BYTES.observe(
+                StandardCharsets.UTF_8.newEncoder().encode(in, out, true).isOverflow())) {
+            LOG.warn(
+                    "The device name is cut to {} bytes of UTF-8: {}",
+                    out.capacity(),
+                    name.substring(0, in.position()));
+        }
         return name.substring(0, in.position());
     }
 }

@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.attachment.HeldContent;
@@ -60,7 +61,7 @@ final class LogRequests {
         }
         try {
             answer(asked);
-            LOG.info("Sending the log of this device to the server, as requested at {}", asked);
+            LOG.info("Sending the log of this device to the server, as requested at {}", Json.write(asked));
         } catch (IOException | IbidException e) {
             if (!database.isClosed()) {
                 LOG.warn("Cannot send the log of this device to the server that requested it: {}", e.getMessage());

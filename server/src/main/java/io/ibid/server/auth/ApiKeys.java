@@ -9,6 +9,7 @@ import io.ibid.server.http.Failure;
 import io.ibid.server.http.Refusal;
 import io.ibid.server.routing.Principal;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -82,6 +84,17 @@ public final class ApiKeys implements AutoCloseable {
         return byHash.values().stream()
                 .sorted(Comparator.comparing(IssuedKey::name))
                 .toList();
+    }
+
+    /** The time until the first key expires: negative while an expired key is not revoked, and infinite if no key expires. */
+    public double secondsToFirstExpiry() {
+        return byHash.values().stream()
+                .map(IssuedKey::expiresAt)
+                .filter(Objects::nonNull)
+                .mapToDouble(expiry ->
+                        (double) Duration.between(clock.instant(), expiry).toSeconds())
+                .min()
+                .orElse(Double.POSITIVE_INFINITY);
     }
 
     /**

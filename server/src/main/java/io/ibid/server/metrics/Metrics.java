@@ -1,6 +1,7 @@
 package io.ibid.server.metrics;
 
 import io.ibid.server.audit.AuditLog;
+import io.ibid.server.auth.ApiKeys;
 import io.ibid.server.database.Databases;
 import io.ibid.server.database.HostedDatabase;
 import io.ibid.server.database.PerDatabase;
@@ -48,6 +49,14 @@ public final class Metrics implements Filter, AutoCloseable {
     /** Adds meters of the whole process. */
     public void add(MeterBinder further) {
         further.bindTo(registry);
+    }
+
+    /** Adds the meter of a database's keys, which is removed with the database's other meters. It names no key: only admins may list them. */
+    public void addKeys(HostedDatabase database, ApiKeys keys) {
+        Gauge.builder("ibid.server.key.expiry.seconds", keys, ApiKeys::secondsToFirstExpiry)
+                .description("Time until the first API key expires; negative until an expired key is revoked.")
+                .tag(DatabaseMeters.LABEL, database.id())
+                .register(registry);
     }
 
     /** For the meters of other features. Those with the label {@code database} are shown to that database's keys. */

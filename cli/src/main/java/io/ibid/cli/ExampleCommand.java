@@ -1,5 +1,6 @@
-package io.ibid.cli.checkout;
+package io.ibid.cli;
 
+import io.ibid.cli.terminal.Installation;
 import io.ibid.transfer.message.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,10 +11,12 @@ import picocli.CommandLine.Parameters;
 /** {@code ./ibid example}: the examples run in a Java of their own, which the launcher starts. */
 @Command(
         name = "example",
-        description = "Run one of the small programs in examples/: tasks, chat or till.",
+        description = "Run one of the small programs in examples/: " + ExampleCommand.NAMES + ".",
         footerHeading = "%nExample:%n",
         footer = "  ./ibid example chat ann --shared-key friends.pem")
-public final class ExampleCommand implements Callable<Integer> {
+final class ExampleCommand implements Callable<Integer> {
+    static final String NAMES = "tasks, chat, till, shops or serial";
+
     @Parameters(arity = "0..1", paramLabel = "NAME", defaultValue = "", description = "The example.")
     private String name;
 
@@ -23,8 +26,12 @@ public final class ExampleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        throw CommandFailure.usage(
-                (name.isEmpty() ? "name an example" : "there is no example " + name)
-                        + ": tasks, chat or till; the launcher starts it, as in ./ibid example chat ann --shared-key friends.pem");
+        if (List.of(NAMES.split(", | or ")).contains(name)) {
+            throw CommandFailure.usage(
+                    "only the launcher for a POSIX shell starts examples; run java -cp \"lib/*\" with"
+                            + " the Java file in examples/" + name);
+        }
+        throw CommandFailure.usage((name.isEmpty() ? "name an example" : "there is no example " + name) + ": " + NAMES
+                + Installation.CURRENT.adapt("; for example, ./ibid example chat ann --shared-key friends.pem"));
     }
 }
