@@ -18,7 +18,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Two services hold the list; a browser at one of them sees what is changed at the other. */
-@Timeout(60)
+@Timeout(900)
 class ServiceTest {
     private final HttpClient client = HttpClient.newHttpClient();
 

@@ -8,6 +8,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,7 +30,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -37,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Attachments as an application sees them, in both dialects, on real disks and sockets. */
 @DisplayName("Attachments: dedupe, metadata, local fetch instant, progress, deleted, resume, GC respects live "
         + "handles, missing path error.")
-@Timeout(180)
 class DittoAttachmentTest {
     @TempDir
     Path directory;
@@ -189,7 +188,8 @@ class DittoAttachmentTest {
                 completed.complete(event.asCompleted().getAttachment());
             }
         });
-        assertThat(completed.get(30, TimeUnit.SECONDS).getData()).isEqualTo(video);
+        assertThat(completed.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS).getData())
+                .isEqualTo(video);
         assertThat(progress).isSorted().isNotEmpty();
         assertThat(fetcher.isClosed()).isTrue();
         try (DittoAttachment second = peers[0].store.newAttachment(new ByteArrayInputStream(bytes(10_000_000)))) {
@@ -199,7 +199,7 @@ class DittoAttachmentTest {
             assertThat(peers[1].getStore()
                             .fetchAttachment(second.getToken(), (done, total) -> told.add(done + " of " + total))
                             .toCompletableFuture()
-                            .get(30, TimeUnit.SECONDS)
+                            .get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)
                             .asCompleted())
                     .isNotNull();
             assertThat(told).isNotEmpty().allMatch(line -> line.matches("\\d+ of 10000000"));
@@ -218,14 +218,9 @@ class DittoAttachmentTest {
 
     private static DittoAttachmentToken awaitToken(Ditto[] peers) throws Exception {
         peers[1].sync.start();
-        for (int i = 0; i < 300; i++) {
-            var items = peers[1].store.execute("SELECT * FROM photos").getItems();
-            if (!items.isEmpty()) {
-                return items.getFirst().getValue().get("image").asAttachmentToken();
-            }
-            Thread.sleep(20);
-        }
-        throw new AssertionError("the document has not come");
+        var items =
+                Wait.until(() -> peers[1].store.execute("SELECT * FROM photos").getItems(), found -> !found.isEmpty());
+        return items.getFirst().getValue().get("image").asAttachmentToken();
     }
 
     @Test
@@ -251,7 +246,7 @@ class DittoAttachmentTest {
         CompletableFuture<DittoAttachmentFetchResult> open =
                 ditto.getStore().fetchAttachment(token).toCompletableFuture();
         ditto.close();
-        assertThatThrownBy(() -> open.get(5, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> open.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
                 .cause()
                 .extracting("code")
                 .isEqualTo("store/closed");
@@ -267,7 +262,7 @@ class DittoAttachmentTest {
         CompletableFuture<DittoAttachmentFetchResult> stage =
                 ditto.getStore().fetchAttachment(token).toCompletableFuture();
         ditto.store.execute("DELETE FROM photos").close();
-        DittoAttachmentFetchResult result = stage.get(30, TimeUnit.SECONDS);
+        DittoAttachmentFetchResult result = stage.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(result.asDeleted()).isNotNull();
         assertThat(result.asCompleted()).isNull();
     }

@@ -3,6 +3,7 @@ package io.ibid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -11,11 +12,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Joins in a database with indexes and observers. */
-@Timeout(180)
 class DittoJoinTest {
     private static final String JOIN =
             "SELECT c.name, o.total FROM customers c LEFT JOIN orders o ON o.customer = c._id ORDER BY c._id, o.total";
@@ -58,7 +57,7 @@ class DittoJoinTest {
     }
 
     private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(60, TimeUnit.SECONDS);
+        T next = queue.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(next).isNotNull();
         return next;
     }

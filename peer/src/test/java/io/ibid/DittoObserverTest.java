@@ -8,6 +8,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +53,7 @@ class DittoObserverTest {
     }
 
     private static <T> T take(BlockingQueue<T> queue) throws InterruptedException {
-        T next = queue.poll(60, TimeUnit.SECONDS);
+        T next = queue.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(next).isNotNull();
         return next;
     }
@@ -172,7 +173,7 @@ class DittoObserverTest {
                 never.await();
             });
         }
-        assertThat(entered.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(entered.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         BlockingQueue<Integer> sizes = new LinkedBlockingQueue<>();
         ditto.store.registerObserver(ALL, result -> sizes.add(result.getItems().size()));
         assertThat(take(sizes)).isZero();
@@ -304,6 +305,6 @@ class DittoObserverTest {
             calls.countDown();
         });
         ditto.getStore().registerObserver(ALL, none, (result, diff, signalNext) -> calls.countDown());
-        assertThat(calls.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(calls.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 }

@@ -3,6 +3,7 @@ package io.ibid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.testkit.Wait;
 import io.ibid.transports.DittoTransportConfig;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -64,16 +65,16 @@ class DittoSyncTest {
                 result -> seen.add(result.getItems().stream()
                         .map(item -> item.getValue().get((Object) "_id"))
                         .toList()));
-        assertThat(seen.poll(60, TimeUnit.SECONDS)).isEmpty();
+        assertThat(seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
         receiver.getSync().registerSubscription("SELECT * FROM cars WHERE color = :color", Map.of("color", "blue"));
         insert(sender, 1, "blue");
         insert(sender, 2, "red");
         sender.sync.start();
         receiver.sync.start();
         assertThat(receiver.sync.isActive()).isTrue();
-        assertThat(seen.poll(60, TimeUnit.SECONDS)).containsExactly(1L);
+        assertThat(seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly(1L);
         insert(sender, 3, "blue");
-        assertThat(seen.poll(60, TimeUnit.SECONDS)).containsExactly(1L, 3L);
+        assertThat(seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly(1L, 3L);
     }
 
     @Test
@@ -144,11 +145,7 @@ class DittoSyncTest {
         }
     }
 
-    private static void awaitCars(Ditto ditto, int count) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (cars(ditto) != count && System.nanoTime() < end) {
-            Thread.sleep(10);
-        }
-        assertThat(cars(ditto)).isEqualTo(count);
+    private static void awaitCars(Ditto ditto, int count) {
+        Wait.until(() -> cars(ditto), found -> found == count);
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ class DittoTest {
     }
 
     private static <T> T await(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(60, TimeUnit.SECONDS);
+        return stage.toCompletableFuture().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test
@@ -161,9 +162,9 @@ class DittoTest {
                 .registerObserver(
                         "SELECT * FROM cars",
                         result -> sizes.add(result.getItems().size()));
-        assertThat(sizes.poll(60, TimeUnit.SECONDS)).isZero();
+        assertThat(sizes.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isZero();
         ditto.store.execute("INSERT INTO cars DOCUMENTS ({'_id':'1'})").close();
-        assertThat(sizes.poll(60, TimeUnit.SECONDS)).isEqualTo(1);
+        assertThat(sizes.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(1);
         assertThat(ditto.getStore().getObservers()).hasSize(1);
         assertThat(ditto.store.observers).hasSize(1);
         observer.close();
@@ -181,9 +182,9 @@ class DittoTest {
             sizes.add(result.getItems().size());
             throw new java.io.IOException("from the listener");
         })) {
-            assertThat(sizes.poll(60, TimeUnit.SECONDS)).isZero();
+            assertThat(sizes.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isZero();
             ditto.store.execute("INSERT INTO cars DOCUMENTS ({'_id':'1'})").close();
-            assertThat(sizes.poll(60, TimeUnit.SECONDS)).isEqualTo(1);
+            assertThat(sizes.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(1);
             assertThat(observer.isCancelled()).isFalse();
         }
     }

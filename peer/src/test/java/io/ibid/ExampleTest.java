@@ -3,6 +3,7 @@ package io.ibid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.example.TwoPeers;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
@@ -44,7 +45,7 @@ class ExampleTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
-            assertThat(process.waitFor(60, TimeUnit.SECONDS))
+            assertThat(process.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
                     .as("the example ends by itself")
                     .isTrue();
             assertThat(Files.readString(output))

@@ -7,6 +7,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.net.URI;
@@ -26,12 +27,10 @@ import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compiles every Java block of the manual, and runs those that need only a database. {@code GuideTest} runs the whole programs. */
 @Tag("slow")
-@Timeout(180)
 class ManualCodeTest {
     private static final Path DOCS = Path.of("..", "docs");
     private static final Pattern BLOCK = Pattern.compile("^ *```java\n(.*?)^ *```", Pattern.DOTALL | Pattern.MULTILINE);
@@ -159,7 +158,7 @@ class ManualCodeTest {
             ditto.getSync()
                     .whenSyncedToServer(Objects.requireNonNull(commit))
                     .toCompletableFuture()
-                    .get(60, TimeUnit.SECONDS);
+                    .get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             try (Execution orders =
                     server.execute("SELECT * FROM orders", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
                 assertThat(orders.rest()).hasSize(1);

@@ -31,6 +31,7 @@ import io.ibid.peer.runtime.LogLines;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.StatementWarnings;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -57,13 +58,11 @@ import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.event.Level;
 
 /** Crosses every threshold of the SDK's threads, stages and logs. */
 @Tag("slow")
-@Timeout(300)
 class SdkThresholdTest {
     private static final int OBSERVERS = 4;
     private static final int WRITES = 60;
@@ -214,9 +213,7 @@ class SdkThresholdTest {
                             },
                             failure -> {});
             begun.await();
-            while (!coverage.wasCrossed(LISTENER_WATCHDOG_IDLE_CHECKS)) {
-                Thread.sleep(5);
-            }
+            Wait.until(() -> coverage.wasCrossed(LISTENER_WATCHDOG_IDLE_CHECKS));
         }
         interrupted.await();
     }

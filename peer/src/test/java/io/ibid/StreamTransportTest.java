@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Wait;
 import io.ibid.transports.DittoLinkProfile;
 import io.ibid.transports.DittoStreamTransport;
 import java.io.IOException;
@@ -19,17 +20,14 @@ import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications that sync over a byte stream of their own. */
 @Tag("slow")
-@Timeout(90)
 class StreamTransportTest {
     private static final String KEY = SharedKey.generatePem();
 
@@ -64,17 +62,11 @@ class StreamTransportTest {
 
     private static void send(Ditto from, Ditto to, String id) throws InterruptedException {
         from.store.execute("INSERT INTO notes DOCUMENTS ({'_id': :id})", Map.of("id", id));
-        await(() -> has(to, "SELECT * FROM notes WHERE _id = '" + id + "'"));
+        Wait.until(() -> has(to, "SELECT * FROM notes WHERE _id = '" + id + "'"));
     }
 
     private static boolean has(Ditto ditto, String query) {
         return !ditto.store.execute(query).getItems().isEmpty();
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
     }
 
     @Test
@@ -90,7 +82,7 @@ class StreamTransportTest {
         send(left, right, "top secret");
         send(right, left, "reply");
         assertThat(String.join("", seen)).isNotEmpty().doesNotContain("top secret", "notes");
-        await(() ->
+        Wait.until(() ->
                 !left.getPresence().getGraph().getLocalPeer().getConnections().isEmpty());
         assertThat(left.getPresence().getGraph().getLocalPeer().getConnections())
                 .extracting(DittoConnection::getConnectionType)
@@ -109,7 +101,7 @@ class StreamTransportTest {
         left.store.execute("INSERT INTO notes DOCUMENTS ({'_id': 'meanwhile'})");
         cable.leftward.tap = bytes -> {};
         Ditto restarted = start("right", KEY, cable::right);
-        await(() -> has(restarted, "SELECT * FROM notes WHERE _id = 'meanwhile'"));
+        Wait.until(() -> has(restarted, "SELECT * FROM notes WHERE _id = 'meanwhile'"));
         send(restarted, left, "back");
     }
 
@@ -125,10 +117,10 @@ class StreamTransportTest {
         left.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
         right.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));
-        await(() -> has(left, "SELECT * FROM system:sync_peers WHERE transport = 'tls'"));
+        Wait.until(() -> has(left, "SELECT * FROM system:sync_peers WHERE transport = 'tls'"));
         send(left, right, "by TCP");
         right.updateTransportConfig(config -> config.connect().setTcpServers(List.of()));
-        await(() -> has(left, "SELECT * FROM system:sync_peers WHERE transport = 'bluetooth'"));
+        Wait.until(() -> has(left, "SELECT * FROM system:sync_peers WHERE transport = 'bluetooth'"));
         send(left, right, "by line again");
     }
 
@@ -137,7 +129,7 @@ class StreamTransportTest {
         Ditto left = start("left", KEY, cable::left);
         left.store.execute("INSERT INTO notes DOCUMENTS ({'_id': 'secret'})");
         Ditto stranger = start("stranger", SharedKey.generatePem(), cable::right);
-        await(() -> has(stranger, "SELECT * FROM system:sync_peers WHERE last_error LIKE '%shared key%'"));
+        Wait.until(() -> has(stranger, "SELECT * FROM system:sync_peers WHERE last_error LIKE '%shared key%'"));
         assertThat(has(stranger, "SELECT * FROM notes")).isFalse();
     }
 
@@ -162,7 +154,7 @@ class StreamTransportTest {
         right.sync.start();
         send(left, right, "started again");
         transport.cancel();
-        await(() -> !has(right, "SELECT * FROM system:sync_peers WHERE status = 'Connected'"));
+        Wait.until(() -> !has(right, "SELECT * FROM system:sync_peers WHERE status = 'Connected'"));
     }
 
     @Test

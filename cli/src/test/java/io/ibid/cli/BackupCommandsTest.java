@@ -18,6 +18,7 @@ import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -32,20 +33,16 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code backup} and {@code restore}, with a real server and real devices in this process. */
 @Tag("slow")
-@Timeout(300)
 class BackupCommandsTest {
     private static final String KEY = "0123456789abcdef";
     private static final int ACCOUNTS = 20;
@@ -134,14 +131,6 @@ class BackupCommandsTest {
         }
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.call()) {
-            assertThat(deadlineNs - System.nanoTime()).as("time left for sync").isPositive();
-            Thread.sleep(20);
-        }
-    }
-
     private OpenDatabase device() {
         OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"));
         device.sync().logins().use(ServerAddress.parse(url()), Logins.DEVELOPMENT, "any");
@@ -203,15 +192,15 @@ class BackupCommandsTest {
         run(first.database, "UPDATE accounts APPLY balance INCREMENT BY 100 WHERE true");
         try (OpenDatabase one = device();
                 OpenDatabase two = device()) {
-            await(() -> inSync(first.database, one, two));
+            Wait.until(() -> inSync(first.database, one, two));
             AttachmentId early = attach(one, 300_000);
-            await(() -> has(first.database, early));
+            Wait.until(() -> has(first.database, early));
             backUpDuringTransfers(List.of(first.database, one, two));
             AttachmentId late = attach(two, 300_001);
             run(one, "INSERT INTO accounts DOCUMENTS ({'_id': 'late'})");
-            await(() -> inSync(first.database, one, two) && has(first.database, late));
+            Wait.until(() -> inSync(first.database, one, two) && has(first.database, late));
             revoke("userID == 'mallory'");
-            await(() -> hasRevocation(one));
+            Wait.until(() -> hasRevocation(one));
             first.close();
 
             for (int round = 1; round <= 2; round++) {
@@ -219,8 +208,8 @@ class BackupCommandsTest {
                 restore("1.backup", "data");
                 writeBeforeDevicesReturn(round, early, late);
                 try (Served restored = new Served("data")) {
-                    await(() -> inSync(restored.database, one, two) && has(restored.database, late));
-                    await(() -> hasRevocation(restored.database));
+                    Wait.until(() -> inSync(restored.database, one, two) && has(restored.database, late));
+                    Wait.until(() -> hasRevocation(restored.database));
                     assertBalanced(restored.database);
                     // The two restored servers are different actors, or their increments would count as one.
                     assertThat(run(one, "SELECT restores FROM accounts WHERE _id = 0"))

@@ -6,6 +6,7 @@ import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.net.URI;
@@ -14,19 +15,18 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** A Spring Boot application and {@code ./ibid serve} hold the same tasks. */
 @Tag("slow")
-@Timeout(180)
 class TaskServerTest {
     private static final String KEY = "a-key-for-this-test";
 
@@ -104,18 +104,8 @@ class TaskServerTest {
                 .POST(HttpRequest.BodyPublishers.ofString("{\"statement\": \"" + statement + "\"}")));
     }
 
-    private interface Answer {
-        String now() throws Exception;
-    }
-
-    private static void await(String text, Answer answer) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        String now = answer.now();
-        while (!now.contains(text)) {
-            assertThat(System.nanoTime()).as("%s in %s", text, now).isLessThan(end);
-            Thread.sleep(20);
-            now = answer.now();
-        }
+    private static void await(String text, Callable<String> answer) {
+        Wait.until(answer, now -> now.contains(text));
     }
 
     @Test
@@ -137,7 +127,7 @@ class TaskServerTest {
             assertThat(tasks.getItems()).hasSize(2);
         }
         server.toHandle().destroy(); // SIGTERM
-        assertThat(server.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(server.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(server.exitValue()).isZero();
     }
 }

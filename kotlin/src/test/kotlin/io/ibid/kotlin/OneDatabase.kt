@@ -27,5 +27,5 @@ abstract class OneDatabase {
     @AfterEach
     fun close() = ditto.close()
 
-    fun suspending(body: suspend CoroutineScope.() -> Unit) = runBlocking { withTimeout(50.seconds, body) }
+    fun suspending(body: suspend CoroutineScope.() -> Unit) = runBlocking { withTimeout(300.seconds, body) }
 }

@@ -18,9 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(180)
 class BadInputAcceptanceTest extends OneInstance {
     @Test
     void null_is_refused_at_the_call_by_name() {

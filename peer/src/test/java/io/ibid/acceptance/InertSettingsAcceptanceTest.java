@@ -13,11 +13,9 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What has no effect says so, once in a process, and stands in the table of the documentation. */
-@Timeout(180)
 @Tag("slow")
 class InertSettingsAcceptanceTest {
     @TempDir

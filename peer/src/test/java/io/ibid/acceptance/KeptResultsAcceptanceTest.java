@@ -14,10 +14,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A result that the application keeps stays readable until the application closes it. */
-@Timeout(180)
 class KeptResultsAcceptanceTest extends OneInstance {
     private static final String CARS = "SELECT * FROM cars";
 

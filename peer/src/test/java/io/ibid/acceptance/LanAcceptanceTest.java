@@ -1,7 +1,6 @@
 package io.ibid.acceptance;
 
 import static io.ibid.acceptance.Peers.count;
-import static io.ibid.acceptance.Peers.eventually;
 import static io.ibid.acceptance.Peers.insert;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.InterfaceFilter;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -27,12 +27,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers on one machine find each other as their transport configuration says. They multicast on loopback only. */
 @Tag("slow")
-@Timeout(180)
 final class LanAcceptanceTest {
     private final String key = SharedKey.generatePem();
     private final List<Ditto> open = new ArrayList<>();
@@ -100,8 +98,8 @@ final class LanAcceptanceTest {
         otherDatabase.sync.start();
         otherKey.sync.start();
 
-        eventually(() -> count(one, "orders") == 2 && count(two, "orders") == 2);
-        eventually(() -> lan(one, "other_sync_groups").equals("[7]")
+        Wait.until(() -> count(one, "orders") == 2 && count(two, "orders") == 2);
+        Wait.until(() -> lan(one, "other_sync_groups").equals("[7]")
                 && lan(one, "other_databases").equals("1")
                 && !lan(one, "other_credentials").equals("0"));
         assertThat(lan(one, "state")).isEqualTo("\"on\"");
@@ -111,32 +109,32 @@ final class LanAcceptanceTest {
                 .allMatch(other -> lan(other, "neighbours").equals("0") && isAlone(other));
 
         otherGroup.updateTransportConfig(config -> config.global().syncGroup(0));
-        eventually(() -> count(otherGroup, "orders") == 3);
+        Wait.until(() -> count(otherGroup, "orders") == 3);
     }
 
     @Test
     void the_lan_is_switched_off_and_on_while_sync_runs() throws Exception {
         Ditto one = start("one");
         Ditto two = start("two");
-        eventually(() -> count(two, "orders") == 2);
+        Wait.until(() -> count(two, "orders") == 2);
 
         two.updateTransportConfig(config -> config.peerToPeer().lan().isEnabled(false));
         assertThat(lan(two, "state")).isEqualTo("\"disabled\"");
         assertThat(lan(two, "port")).isEqualTo("0");
-        eventually(() -> isAlone(one) && lan(one, "neighbours").equals("0"));
+        Wait.until(() -> isAlone(one) && lan(one, "neighbours").equals("0"));
         insert(one, "orders", Map.of("_id", "later"));
 
         two.updateTransportConfig(config -> config.peerToPeer().lan().isEnabled(true));
-        eventually(() -> count(two, "orders") == 3);
+        Wait.until(() -> count(two, "orders") == 3);
         two.sync.stop();
-        eventually(() -> lan(one, "neighbours").equals("0"));
+        Wait.until(() -> lan(one, "neighbours").equals("0"));
     }
 
     @Test
     void neighbours_meet_again_after_a_restart_without_multicast() throws Exception {
         Ditto one = start("one");
         Ditto two = start("two");
-        eventually(() -> count(one, "orders") == 2 && count(two, "orders") == 2);
+        Wait.until(() -> count(one, "orders") == 2 && count(two, "orders") == 2);
         String port = lan(one, "port");
         one.close();
         two.close();
@@ -145,7 +143,7 @@ final class LanAcceptanceTest {
         Ditto oneAgain = start("one");
         Ditto twoAgain = start("two");
         insert(oneAgain, "orders", Map.of("_id", "later"));
-        eventually(() -> count(twoAgain, "orders") == 3);
+        Wait.until(() -> count(twoAgain, "orders") == 3);
         assertThat(lan(oneAgain, "state")).isEqualTo("\"no_interface\"");
         assertThat(lan(oneAgain, "port")).isEqualTo(port);
     }
@@ -160,10 +158,10 @@ final class LanAcceptanceTest {
 
         set(one, "TCP_SERVER_BIND_MDNS_SERVER_PORT", String.valueOf(port));
         set(two, "TRANSPORTS_DISCOVERED_PEERS", "[{'address': 'tcp://127.0.0.1:" + port + "', 'type': 'force'}]");
-        eventually(() -> count(one, "orders") == 2 && count(two, "orders") == 2);
+        Wait.until(() -> count(one, "orders") == 2 && count(two, "orders") == 2);
 
         two.updateTransportConfig(config -> config.peerToPeer().lan().isEnabled(false));
-        eventually(() -> isAlone(one));
+        Wait.until(() -> isAlone(one));
     }
 
     @Test
@@ -177,9 +175,9 @@ final class LanAcceptanceTest {
             set(ditto, "tcp_server_bind_mdns_server_port", port);
             ditto.sync.start();
             assertThat(lan(ditto, "error")).contains("cannot listen on 127.0.0.1:" + port);
-            eventually(() -> conditions.get(DittoConditionSource.Mdns) == DittoTransportCondition.MdnsFailure);
+            Wait.until(() -> conditions.get(DittoConditionSource.Mdns) == DittoTransportCondition.MdnsFailure);
         }
-        eventually(() -> conditions.get(DittoConditionSource.Mdns) == DittoTransportCondition.Ok);
+        Wait.until(() -> conditions.get(DittoConditionSource.Mdns) == DittoTransportCondition.Ok);
         assertThat(lan(ditto, "port")).isEqualTo(port);
     }
 

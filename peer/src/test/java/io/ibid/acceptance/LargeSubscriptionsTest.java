@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.Ditto;
 import io.ibid.DittoException;
 import io.ibid.DittoSyncSubscription;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ class LargeSubscriptionsTest {
         try {
             device.sync.start();
             Peers.insert(device, "notes", Map.of("_id", "n"));
-            Peers.eventually(() -> Peers.count(sender, "notes") == 1);
+            Wait.until(() -> Peers.count(sender, "notes") == 1);
             assertThat(Peers.count(sender, "system:sync_peers WHERE last_error IS NOT NULL"))
                     .isZero();
         } finally {
@@ -96,12 +97,12 @@ class LargeSubscriptionsTest {
                 .hasMessageContaining("the limit is 4194304");
 
         device.sync.start();
-        Peers.eventually(() -> Peers.count(device, "c") == 10_000);
+        Wait.until(() -> Peers.count(device, "c") == 10_000);
 
         accepted.getFirst().close();
         device.sync.registerSubscription(BY_IDS, fifth);
         insert(ids(4 * each, 1));
-        Peers.eventually(() -> Peers.count(device, "c") == 10_001);
+        Wait.until(() -> Peers.count(device, "c") == 10_001);
     }
 
     @Test
@@ -119,6 +120,6 @@ class LargeSubscriptionsTest {
                 .hasMessageContaining("the limit of 4094 different subscriptions");
 
         device.sync.start();
-        Peers.eventually(() -> Peers.count(device, "c") == 4);
+        Wait.until(() -> Peers.count(device, "c") == 4);
     }
 }

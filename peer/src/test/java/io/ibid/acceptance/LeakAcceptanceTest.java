@@ -5,21 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Instances that are closed leave nothing behind, counted by the system itself. */
-@Timeout(400)
 @Tag("slow")
 class LeakAcceptanceTest {
     private static final Path SELF = Path.of("/proc/self");
@@ -54,12 +52,8 @@ class LeakAcceptanceTest {
                 .toList();
     }
 
-    private static void awaitNoThreads() throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!threads().isEmpty() && System.nanoTime() < end) {
-            Thread.sleep(20);
-        }
-        assertThat(threads()).isEmpty();
+    private static void awaitNoThreads() {
+        Wait.untilAsserted(() -> assertThat(threads()).isEmpty());
     }
 
     private static long openFiles() throws IOException {

@@ -10,6 +10,7 @@ import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoStoreObserver;
 import io.ibid.DittoSyncSubscription;
+import io.ibid.testkit.Wait;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +25,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @DisplayName(
         "Open/lock: second open fails fast; close idempotent; reopen works; everything local works " + "before start.")
-@Timeout(180)
 class LifecycleAcceptanceTest extends OneInstance {
     @Test
     void a_second_open_fails_fast() {
@@ -63,7 +62,7 @@ class LifecycleAcceptanceTest extends OneInstance {
         ditto.store.registerObserver(
                 "SELECT * FROM orders", result -> seen.add(result.getItems().size()));
         Peers.insert(ditto, "orders", Map.of("_id", "1"));
-        Peers.eventually(() -> seen.contains(1));
+        Wait.until(() -> seen.contains(1));
         assertThat(ditto.sync.isActive()).isFalse();
         assertThat(ditto.getPresence().getGraph().getRemotePeers()).isEmpty();
         assertThat(ditto.isActivated()).isTrue();

@@ -11,6 +11,7 @@ import io.ibid.DittoLog;
 import io.ibid.DittoLogLevel;
 import io.ibid.DittoLogger;
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.testkit.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -26,10 +27,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @DisplayName("Logs: rotation, export refuses an existing target, returns size, gzip JSON lines.")
-@Timeout(180)
 class LoggerAcceptanceTest extends OneInstance {
     @BeforeEach
     void log_errors_only() {
@@ -114,7 +113,7 @@ class LoggerAcceptanceTest extends OneInstance {
         DittoLog.i("app", "below");
         DittoLog.w("app", "one");
         DittoLog.e("app", "two");
-        Peers.eventually(() -> heard.size() == 2);
+        Wait.until(() -> heard.size() == 2);
         assertThat(heard).containsExactly("WARNING one", "ERROR two");
         DittoLogger.setEnabled(false);
         DittoLog.e("app", "off");

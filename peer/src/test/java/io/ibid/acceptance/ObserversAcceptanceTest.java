@@ -10,6 +10,7 @@ import io.ibid.DittoException;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoStoreObserver;
 import io.ibid.DittoTransaction;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -24,11 +25,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @DisplayName("Observer: initial callback; coalescing while busy; manual signal; never partial transactions; "
         + "listener exception survives; closing inside the callback; unchanged result gives empty diff.")
-@Timeout(180)
 class ObserversAcceptanceTest extends OneInstance {
     private static final String ALL = "SELECT * FROM orders ORDER BY n";
 
@@ -43,7 +42,9 @@ class ObserversAcceptanceTest extends OneInstance {
             assertThat(result.getItems()).isEmpty();
             threads.add(Thread.currentThread());
         });
-        assertThat(threads.poll(60, TimeUnit.SECONDS)).isNotNull().isNotSameAs(Thread.currentThread());
+        assertThat(threads.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
+                .isNotNull()
+                .isNotSameAs(Thread.currentThread());
     }
 
     @Test
@@ -54,12 +55,12 @@ class ObserversAcceptanceTest extends OneInstance {
             seen.add(result.getItems().size());
             goOn.await();
         });
-        Peers.eventually(() -> seen.size() == 1);
+        Wait.until(() -> seen.size() == 1);
         for (int i = 0; i < 50; i++) {
             put("o" + i, i);
         }
         goOn.countDown();
-        Peers.eventually(() -> seen.contains(50));
+        Wait.until(() -> seen.contains(50));
         assertThat(seen).containsExactly(0, 50);
     }
 
@@ -71,12 +72,12 @@ class ObserversAcceptanceTest extends OneInstance {
             result.close();
             signals.add(signalNext);
         });
-        Runnable first = signals.poll(60, TimeUnit.SECONDS);
+        Runnable first = signals.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         put("1", 1);
         assertThat(signals.poll(300, TimeUnit.MILLISECONDS)).isNull();
         first.run();
         first.run();
-        assertThat(signals.poll(60, TimeUnit.SECONDS)).isNotNull();
+        assertThat(signals.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
         put("2", 2);
         first.run();
         assertThat(signals.poll(300, TimeUnit.MILLISECONDS)).isNull();
@@ -92,7 +93,7 @@ class ObserversAcceptanceTest extends OneInstance {
                 "SELECT * FROM orders", result -> seen.add(result.getItems().size()));
         ditto.sync.start();
         other.sync.start();
-        Peers.eventually(() -> seen.equals(List.of(0)));
+        Wait.until(() -> seen.equals(List.of(0)));
         for (int round = 0; round < 5; round++) {
             int from = round * 20;
             Peers.await(ditto.getStore().transaction(tx -> {
@@ -102,7 +103,7 @@ class ObserversAcceptanceTest extends OneInstance {
                 return CompletableFuture.completedFuture(DittoTransaction.Result.commit(from));
             }));
         }
-        Peers.eventually(() -> seen.contains(100));
+        Wait.until(() -> seen.contains(100));
         assertThat(seen).allMatch(count -> count % 20 == 0);
     }
 
@@ -116,9 +117,9 @@ class ObserversAcceptanceTest extends OneInstance {
             ditto.store.registerObserver(ALL, result -> {
                 throw own;
             });
-            Peers.eventually(() -> uncaught.size() == 1);
+            Wait.until(() -> uncaught.size() == 1);
             put("1", 1);
-            Peers.eventually(() -> uncaught.equals(List.of(own, own)));
+            Wait.until(() -> uncaught.equals(List.of(own, own)));
         } finally {
             Thread.setDefaultUncaughtExceptionHandler(before);
         }
@@ -132,9 +133,9 @@ class ObserversAcceptanceTest extends OneInstance {
         }
         BlockingQueue<Integer> seen = new LinkedBlockingQueue<>();
         ditto.store.registerObserver(ALL, result -> seen.add(result.getItems().size()));
-        assertThat(seen.poll(60, TimeUnit.SECONDS)).isZero();
+        assertThat(seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isZero();
         put("1", 1);
-        assertThat(seen.poll(60, TimeUnit.SECONDS)).isEqualTo(1);
+        assertThat(seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(1);
         int count = Peers.await(
                 ditto.getStore().execute(ALL, result -> result.getItems().size()));
         assertThat(count).isEqualTo(1);
@@ -153,7 +154,7 @@ class ObserversAcceptanceTest extends OneInstance {
             self.get().close();
         }));
         registered.countDown();
-        Peers.eventually(() -> self.get().isClosed());
+        Wait.until(() -> self.get().isClosed());
         put("1", 1);
         Thread.sleep(200);
         assertThat(calls).hasValue(1);
@@ -169,7 +170,7 @@ class ObserversAcceptanceTest extends OneInstance {
             diffs.add(diff);
             goOn.await();
         });
-        Peers.eventually(() -> diffs.size() == 1);
+        Wait.until(() -> diffs.size() == 1);
         put("1", 2);
         put("1", 1);
         goOn.countDown();
@@ -185,15 +186,15 @@ class ObserversAcceptanceTest extends OneInstance {
         put("b", 2);
         put("c", 3);
         ditto.store.registerObserver(ALL, (DittoQueryResult result, DittoDiff diff) -> diffs.add(diff));
-        Peers.eventually(() -> diffs.size() == 1);
+        Wait.until(() -> diffs.size() == 1);
         ditto.store.execute("DELETE FROM orders WHERE _id = 'b'").close();
-        Peers.eventually(() -> diffs.size() == 2);
+        Wait.until(() -> diffs.size() == 2);
         assertThat(diffs.get(1).getDeletions()).containsExactly(1);
         put("d", 4);
-        Peers.eventually(() -> diffs.size() == 3);
+        Wait.until(() -> diffs.size() == 3);
         assertThat(diffs.get(2).getInsertions()).containsExactly(2);
         put("d", 0);
-        Peers.eventually(() -> diffs.size() == 4);
+        Wait.until(() -> diffs.size() == 4);
         assertThat(diffs.get(3).getUpdates()).containsExactly(0);
         assertThat(diffs.get(3).getMoves()).anyMatch(move -> move.getFrom() == 2 && move.getTo() == 0);
     }

@@ -12,6 +12,7 @@ import io.ibid.DittoPeer;
 import io.ibid.DittoPresenceGraph;
 import io.ibid.DittoPresenceObserver;
 import io.ibid.serialization.DittoJsonSerializable;
+import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
@@ -29,12 +30,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("Presence: JSON golden file; metadata limit; handler allow/deny/throw/timeout 10 s/both "
         + "directions; direct filter.")
-@Timeout(180)
 class PresenceAcceptanceTest {
     @TempDir
     Path directory;
@@ -62,7 +61,7 @@ class PresenceAcceptanceTest {
 
     /** Once it has told of itself. */
     private static DittoPeer known(Ditto ditto, String deviceName) throws Exception {
-        Peers.eventually(() ->
+        Wait.until(() ->
                 remotes(ditto).stream().anyMatch(peer -> peer.getDeviceName().equals(deviceName)));
         return remotes(ditto).stream()
                 .filter(peer -> peer.getDeviceName().equals(deviceName))
@@ -97,10 +96,9 @@ class PresenceAcceptanceTest {
                         .orElseThrow()
                         .getConnections());
         till.presence.setPeerMetadata(Map.of("role", "closed"));
-        Peers.eventually(
-                () -> known(bar, "till-1").getPeerMetadataObject().toMap().equals(Map.of("role", "closed")));
+        Wait.until(() -> known(bar, "till-1").getPeerMetadataObject().toMap().equals(Map.of("role", "closed")));
         till.close();
-        Peers.eventually(() -> remotes(bar).size() == 1);
+        Wait.until(() -> remotes(bar).size() == 1);
     }
 
     @Test
@@ -119,7 +117,7 @@ class PresenceAcceptanceTest {
     void who_is_connected_directly_is_seen_and_gone_after_stop() throws Exception {
         till.sync.start();
         kitchen.sync.start();
-        Peers.eventually(() -> remotes(kitchen).size() == 1 && remotes(till).size() == 1);
+        Wait.until(() -> remotes(kitchen).size() == 1 && remotes(till).size() == 1);
         DittoPeer peer = remotes(kitchen).getFirst();
         String own = kitchen.presence.getGraph().getLocalPeer().getPeerKey();
         assertThat(peer.getConnections())
@@ -129,7 +127,7 @@ class PresenceAcceptanceTest {
         assertThat(peer.getConnections().getFirst())
                 .isEqualTo(remotes(till).getFirst().getConnections().getFirst());
         kitchen.sync.stop();
-        Peers.eventually(() -> remotes(kitchen).isEmpty() && remotes(till).isEmpty());
+        Wait.until(() -> remotes(kitchen).isEmpty() && remotes(till).isEmpty());
     }
 
     @Test
@@ -137,12 +135,12 @@ class PresenceAcceptanceTest {
     void an_observer_is_called_soon_and_when_the_graph_changes_and_not_otherwise() throws Exception {
         List<DittoPresenceGraph> graphs = new CopyOnWriteArrayList<>();
         DittoPresenceObserver observer = till.getPresence().observe(graphs::add);
-        Peers.eventually(() -> graphs.size() == 1);
+        Wait.until(() -> graphs.size() == 1);
         Thread.sleep(1_200);
         assertThat(graphs).hasSize(1);
         till.sync.start();
         kitchen.sync.start();
-        Peers.eventually(() -> graphs.getLast().getRemotePeers().size() == 1);
+        Wait.until(() -> graphs.getLast().getRemotePeers().size() == 1);
         observer.close();
         int before = graphs.size();
         kitchen.sync.stop();
@@ -175,9 +173,9 @@ class PresenceAcceptanceTest {
                 completed.countDown();
             }
         });
-        Peers.eventually(() -> graphs.size() == 1);
+        Wait.until(() -> graphs.size() == 1);
         till.close();
-        assertThat(completed.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(completed.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -209,7 +207,7 @@ class PresenceAcceptanceTest {
         kitchen.presence.setPeerMetadata(Map.of("role", "kitchen"));
         till.sync.start();
         kitchen.sync.start();
-        Peers.eventually(() -> !requests.isEmpty());
+        Wait.until(() -> !requests.isEmpty());
         String kitchenKey = kitchen.presence.getGraph().getLocalPeer().getPeerKey();
         assertThat(requests.getFirst().getPeerKey()).isEqualTo(kitchenKey);
         assertThat(requests.getFirst().getConnectionType()).isEqualTo(DittoConnectionType.ACCESS_POINT);
@@ -217,7 +215,7 @@ class PresenceAcceptanceTest {
         assertThat(requests.getFirst().getIdentityServiceMetadataJsonString()).isEqualTo("{}");
         assertThat(remotes(till)).isEmpty();
         till.presence.setConnectionRequestHandler(request -> DittoConnectionRequestAuthorization.ALLOW);
-        Peers.eventually(() -> remotes(till).size() == 1);
+        Wait.until(() -> remotes(till).size() == 1);
         till.presence.setConnectionRequestHandler(request -> DittoConnectionRequestAuthorization.DENY);
         Thread.sleep(500);
         assertThat(remotes(till))
@@ -231,7 +229,7 @@ class PresenceAcceptanceTest {
         assertThat(remotes(kitchen)).isEmpty();
         kitchen.presence.setConnectionRequestHandler(null);
         assertThat(kitchen.presence.getConnectionRequestHandler()).isNull();
-        Peers.eventually(() -> remotes(kitchen).size() == 1);
+        Wait.until(() -> remotes(kitchen).size() == 1);
     }
 
     @Test
@@ -246,13 +244,13 @@ class PresenceAcceptanceTest {
                                 .putInt(frame.length)
                                 .put(frame)
                                 .array());
-                stranger.setSoTimeout(10_000);
+                stranger.setSoTimeout(Wait.LIMIT_MS);
                 stranger.getInputStream().readAllBytes(); // until it is cut
             }
         }
         Peers.insert(till, "orders", Map.of("_id", "1"));
         kitchen.sync.start();
-        Peers.eventually(() -> remotes(till).size() == 1);
+        Wait.until(() -> remotes(till).size() == 1);
     }
 
     @Test
@@ -272,8 +270,8 @@ class PresenceAcceptanceTest {
             never.await();
             return DittoConnectionRequestAuthorization.ALLOW;
         });
-        long first = asked.poll(60, TimeUnit.SECONDS);
-        long again = asked.poll(60, TimeUnit.SECONDS); // who was denied comes back
+        long first = asked.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+        long again = asked.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS); // who was denied comes back
         assertThat(again - first).isGreaterThan(TimeUnit.SECONDS.toNanos(9));
         assertThat(remotes(till)).isEmpty();
         never.countDown();
@@ -302,9 +300,9 @@ class PresenceAcceptanceTest {
                 .isPositive();
         List<Long> sizes = new CopyOnWriteArrayList<>();
         try (AutoCloseable observing = till.getDiskUsage().observe(item -> sizes.add(item.getSizeInBytes()))) {
-            Peers.eventually(() -> !sizes.isEmpty());
+            Wait.until(() -> !sizes.isEmpty());
             Peers.insert(till, "orders", Map.of("_id", "1", "text", "x".repeat(100_000)));
-            Peers.eventually(() -> sizes.size() > 1);
+            Wait.until(() -> sizes.size() > 1);
             assertThat(observing).isNotNull();
         }
     }

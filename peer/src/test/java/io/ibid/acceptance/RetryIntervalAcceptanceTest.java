@@ -4,14 +4,13 @@ import static org.assertj.core.api.Assertions.assertThatNoException;
 
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @Tag("slow")
-@Timeout(180)
 class RetryIntervalAcceptanceTest extends OneInstance {
 
     /** Without the interval, the delay would double up to an hour here, and twenty attempts would never arrive. */
@@ -22,7 +21,7 @@ class RetryIntervalAcceptanceTest extends OneInstance {
                         .with(SyncThreshold.DIAL_SHORT_OUTAGE_MS, 3_600_000)
                         .install();
                 ServerSocket rejecting = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            rejecting.setSoTimeout(60_000);
+            rejecting.setSoTimeout(Wait.LIMIT_MS);
             ditto.updateTransportConfig(config ->
                     config.connect().retryIntervalMs(100).addTcpServers("127.0.0.1:" + rejecting.getLocalPort()));
             ditto.sync.start();

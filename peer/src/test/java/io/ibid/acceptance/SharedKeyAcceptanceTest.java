@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
@@ -22,11 +23,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Small peers that share a key. */
-@Timeout(180)
 @Tag("slow")
 class SharedKeyAcceptanceTest {
     @TempDir
@@ -65,17 +64,17 @@ class SharedKeyAcceptanceTest {
         one.sync.start();
         two.sync.start();
         Peers.insert(one, "orders", Map.of("_id", 1, "text", "x".repeat(300_000)));
-        Peers.eventually(() -> Peers.count(two, "orders") == 1);
+        Wait.until(() -> Peers.count(two, "orders") == 1);
         Peers.insert(two, "orders", Map.of("_id", 2));
-        Peers.eventually(() -> Peers.count(one, "orders") == 2);
-        Peers.eventually(() -> !one.presence.getGraph().getRemotePeers().isEmpty());
+        Wait.until(() -> Peers.count(one, "orders") == 2);
+        Wait.until(() -> !one.presence.getGraph().getRemotePeers().isEmpty());
         assertThat(one.presence.getGraph().getRemotePeers().getFirst().getPeerKey())
                 .isEqualTo(two.presence.getGraph().getLocalPeer().getPeerKey());
         two.sync.stop();
-        Peers.eventually(() -> one.presence.getGraph().getRemotePeers().isEmpty());
+        Wait.until(() -> one.presence.getGraph().getRemotePeers().isEmpty());
         two.sync.start();
         Peers.insert(one, "orders", Map.of("_id", 3));
-        Peers.eventually(() -> Peers.count(two, "orders") == 3);
+        Wait.until(() -> Peers.count(two, "orders") == 3);
         assertThat(one.getConfig().toString()).doesNotContain(key);
     }
 
@@ -111,15 +110,15 @@ class SharedKeyAcceptanceTest {
         two.updateTransportConfig(config -> config.connect().addTcpServers(anAddress() + ":" + port));
         two.sync.start();
         Peers.insert(one, "orders", Map.of("_id", 1));
-        Peers.eventually(() -> Peers.count(two, "orders") == 1);
+        Wait.until(() -> Peers.count(two, "orders") == 1);
         try (Socket plain = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            plain.setSoTimeout(5_000);
+            plain.setSoTimeout(Wait.LIMIT_MS);
             plain.getOutputStream().write("hello, who is there?".getBytes(StandardCharsets.UTF_8));
             byte[] said = plain.getInputStream().readNBytes(1 << 10);
             assertThat(new String(said, StandardCharsets.ISO_8859_1)).doesNotContain("shop");
         }
         Peers.insert(one, "orders", Map.of("_id", 2));
-        Peers.eventually(() -> Peers.count(two, "orders") == 2);
+        Wait.until(() -> Peers.count(two, "orders") == 2);
     }
 
     private static String anAddress() {

@@ -10,6 +10,7 @@ import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoQueryResultItem;
 import io.ibid.DittoStoreObserver;
+import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,6 @@ import java.util.stream.IntStream;
 
 /** Reads through the SDK of more data than the heap holds. {@link SmallHeapReadsTest} runs each scenario in a JVM of its own. */
 final class SmallHeapReads {
-    private static final long WAIT_SECONDS = 120;
 
     private final Ditto ditto;
 
@@ -62,12 +62,13 @@ final class SmallHeapReads {
                 }
             });
         }
-        assertThat(called.await(WAIT_SECONDS, TimeUnit.SECONDS)).isTrue();
+        assertThat(called.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
 
         BlockingQueue<Throwable> failures = new LinkedBlockingQueue<>();
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> failures.add(failure));
         ditto.getStore().registerObserver("SELECT * FROM c", result -> {});
-        assertThat(failures.poll(WAIT_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("The result needs more memory");
+        assertThat(failures.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
+                .hasMessageContaining("The result needs more memory");
         Thread.setDefaultUncaughtExceptionHandler(null);
     }
 
@@ -106,7 +107,7 @@ final class SmallHeapReads {
             try (DittoStoreObserver observer = ditto.getStore()
                     .registerObserver(
                             join, result -> sizes.add(result.getItems().size()))) {
-                assertThat(sizes.poll(WAIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(800);
+                assertThat(sizes.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(800);
             }
         }
     }
@@ -153,7 +154,7 @@ final class SmallHeapReads {
         BlockingQueue<List<String>> results = new LinkedBlockingQueue<>();
         try (DittoStoreObserver observer =
                 ditto.getStore().registerObserver(query, result -> results.add(json(result)))) {
-            return results.poll(WAIT_SECONDS, TimeUnit.SECONDS);
+            return results.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         }
     }
 

@@ -4,14 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** In a heap of 64 MiB, reads succeed where the answer is small and are refused by name where it is not. */
-@Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class SmallHeapReadsTest {
     @TempDir

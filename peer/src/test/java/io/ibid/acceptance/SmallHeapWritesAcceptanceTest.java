@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.Ditto;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoTransaction;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -184,9 +185,9 @@ class SmallHeapWritesAcceptanceTest {
                     receiver.getSync().registerSubscription("SELECT * FROM c");
                     ditto.getSync().start();
                     receiver.getSync().start();
-                    Peers.eventually(() -> Peers.count(receiver, "c") == 80);
+                    Wait.until(() -> Peers.count(receiver, "c") == 80);
                     execute("UPDATE c SET h = 5");
-                    Peers.eventually(() -> Peers.count(receiver, "c WHERE h = 5") == 80);
+                    Wait.until(() -> Peers.count(receiver, "c WHERE h = 5") == 80);
                 }
                 case KILLED_WHILE_APPLYING_PARTS -> {
                     fill(100, MB);

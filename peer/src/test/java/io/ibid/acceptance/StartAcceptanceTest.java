@@ -11,9 +11,9 @@ import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoTransportCondition;
 import io.ibid.DittoTransportConditionEvent;
+import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,12 +22,10 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @DisplayName("start(): fails without handler (server), succeeds without token (small peers); idempotent; stop "
         + "pauses, resubscribes on restart; nothing moves before start; un-awaited ALTER SYSTEM before "
         + "start is in force.")
-@Timeout(180)
 class StartAcceptanceTest extends OneInstance {
     @Test
     void start_succeeds_without_a_token_is_idempotent_and_safe_from_many_threads() throws Exception {
@@ -72,7 +70,7 @@ class StartAcceptanceTest extends OneInstance {
                         Map.of("syncScopes", Map.of("secrets", "LocalPeerOnly")));
         ditto.getStore().execute("INSERT INTO orders DOCUMENTS ({'_id': 'before start'})");
         ditto.getSync().start();
-        Peers.eventually(() -> Peers.count(other, "orders") == 1);
+        Wait.until(() -> Peers.count(other, "orders") == 1);
         assertThat(Peers.count(other, "secrets")).isZero();
     }
 
@@ -81,7 +79,7 @@ class StartAcceptanceTest extends OneInstance {
         assertThat(ditto.getStore()
                         .execute("ALTER SYSTEM SET DQL_STRICT_MODE = true")
                         .toCompletableFuture())
-                .succeedsWithin(Duration.ofSeconds(5));
+                .succeedsWithin(Wait.LIMIT);
         var strict = ditto.getStore()
                 .execute(
                         "show dql_strict_mode",
@@ -101,14 +99,14 @@ class StartAcceptanceTest extends OneInstance {
         other.sync.start();
         Peers.insert(ditto, "orders", Map.of("_id", "1"));
         Peers.connect(ditto, other);
-        Peers.eventually(() -> Peers.count(other, "orders") == 1);
+        Wait.until(() -> Peers.count(other, "orders") == 1);
         List<DittoTransportConditionEvent> events = new CopyOnWriteArrayList<>();
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
                 DittoAsyncCancellable observing = ditto.observeTransportConditions(events::add)) {
-            Peers.eventually(() -> events.contains(
+            Wait.until(() -> events.contains(
                     new DittoTransportConditionEvent(DittoConditionSource.Tcp, DittoTransportCondition.Ok)));
             ditto.updateTransportConfig(config -> config.listen().tcp().port(taken.getLocalPort()));
-            Peers.eventually(() -> events.contains(new DittoTransportConditionEvent(
+            Wait.until(() -> events.contains(new DittoTransportConditionEvent(
                     DittoConditionSource.Tcp, DittoTransportCondition.TcpListenFailure)));
             assertThat(events)
                     .contains(new DittoTransportConditionEvent(
@@ -128,10 +126,9 @@ class StartAcceptanceTest extends OneInstance {
         other.observeTransportConditions(event -> conditions.put(event.source(), event.condition()));
 
         ditto.sync.stop();
-        Peers.eventually(
-                () -> conditions.get(DittoConditionSource.Tcp) == DittoTransportCondition.CannotEstablishConnection);
+        Wait.until(() -> conditions.get(DittoConditionSource.Tcp) == DittoTransportCondition.CannotEstablishConnection);
         ditto.sync.start();
-        Peers.eventually(() -> conditions.get(DittoConditionSource.Tcp) == DittoTransportCondition.Ok);
+        Wait.until(() -> conditions.get(DittoConditionSource.Tcp) == DittoTransportCondition.Ok);
     }
 
     @Test
@@ -140,9 +137,9 @@ class StartAcceptanceTest extends OneInstance {
         Peers.connect(ditto, other);
         ditto.sync.start();
         other.sync.start();
-        Peers.eventually(() -> other.presence.getGraph().getRemotePeers().size() == 1);
+        Wait.until(() -> other.presence.getGraph().getRemotePeers().size() == 1);
         other.updateTransportConfig(config -> config.connect().tcpServers().clear());
-        Peers.eventually(() -> other.presence.getGraph().getRemotePeers().isEmpty());
+        Wait.until(() -> other.presence.getGraph().getRemotePeers().isEmpty());
     }
 
     @Test
@@ -170,14 +167,14 @@ class StartAcceptanceTest extends OneInstance {
         Thread.sleep(300);
         assertThat(Peers.count(other, "orders")).isZero();
         other.sync.start();
-        Peers.eventually(() -> Peers.count(other, "orders") == 1);
+        Wait.until(() -> Peers.count(other, "orders") == 1);
         other.sync.stop();
         Peers.insert(ditto, "orders", Map.of("_id", "2"));
         Thread.sleep(300);
         assertThat(Peers.count(other, "orders")).isEqualTo(1);
         assertThat(other.getSync().getSubscriptions()).hasSize(1);
         other.sync.start();
-        Peers.eventually(() -> Peers.count(other, "orders") == 2);
+        Wait.until(() -> Peers.count(other, "orders") == 2);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.ibid.Ditto;
 import io.ibid.DittoException;
 import io.ibid.DittoSyncSubscription;
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +16,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("Subscriptions: rejected query forms (projection, aggregate, LIMIT, ORDER BY, JOIN), duplicates, "
         + "cancel keeps data, evict with active subscription returns the data; the three patterns of "
         + "eviction and the soft delete; multi-hop: A–B–C syncs only if B subscribes too.")
-@Timeout(180)
 class SubscriptionsAcceptanceTest {
     @TempDir
     Path directory;
@@ -76,7 +75,7 @@ class SubscriptionsAcceptanceTest {
         one.close();
         assertThat(two.isClosed()).isFalse();
         Peers.insert(sender, "cars", Map.of("_id", 1));
-        Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
+        Wait.until(() -> Peers.count(ditto, "cars") == 1);
     }
 
     @Test
@@ -84,14 +83,14 @@ class SubscriptionsAcceptanceTest {
         DittoSyncSubscription cars = ditto.getSync().registerSubscription("SELECT * FROM cars");
         ditto.getSync().registerSubscription("SELECT * FROM signs");
         Peers.insert(sender, "cars", Map.of("_id", 1));
-        Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
+        Wait.until(() -> Peers.count(ditto, "cars") == 1);
         cars.cancel();
         assertThat(cars.isCancelled()).isTrue();
         Peers.insert(sender, "signs", Map.of("_id", 1));
-        Peers.eventually(() -> Peers.count(ditto, "signs") == 1);
+        Wait.until(() -> Peers.count(ditto, "signs") == 1);
         Peers.insert(sender, "cars", Map.of("_id", 2));
         Peers.insert(sender, "signs", Map.of("_id", 2));
-        Peers.eventually(() -> Peers.count(ditto, "signs") == 2);
+        Wait.until(() -> Peers.count(ditto, "signs") == 2);
         assertThat(Peers.count(ditto, "cars")).isEqualTo(1);
     }
 
@@ -100,9 +99,9 @@ class SubscriptionsAcceptanceTest {
     void what_is_evicted_under_a_subscription_comes_back_and_after_its_end_stays_away() throws Exception {
         DittoSyncSubscription cars = ditto.getSync().registerSubscription("SELECT * FROM cars");
         Peers.insert(sender, "cars", Map.of("_id", 1));
-        Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
+        Wait.until(() -> Peers.count(ditto, "cars") == 1);
         ditto.store.execute("EVICT FROM cars").close();
-        Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
+        Wait.until(() -> Peers.count(ditto, "cars") == 1);
         cars.close();
         Thread.sleep(300);
         ditto.store.execute("EVICT FROM cars").close();
@@ -121,11 +120,11 @@ class SubscriptionsAcceptanceTest {
         far.sync.registerSubscription("SELECT * FROM cars");
         far.sync.start();
         Peers.insert(sender, "cars", Map.of("_id", 1));
-        Peers.eventually(() -> !far.presence.getGraph().getRemotePeers().isEmpty());
+        Wait.until(() -> !far.presence.getGraph().getRemotePeers().isEmpty());
         Thread.sleep(500);
         assertThat(Peers.count(far, "cars")).isZero();
         ditto.sync.registerSubscription("SELECT * FROM cars");
-        Peers.eventually(() -> Peers.count(far, "cars") == 1);
+        Wait.until(() -> Peers.count(far, "cars") == 1);
     }
 
     @Test
@@ -133,12 +132,12 @@ class SubscriptionsAcceptanceTest {
         ditto.sync.registerSubscription("SELECT * FROM cars");
         sender.sync.registerSubscription("SELECT * FROM cars");
         Peers.insert(sender, "cars", Map.of("_id", 1, "color", "blue"));
-        Peers.eventually(() -> Peers.count(ditto, "cars") == 1);
+        Wait.until(() -> Peers.count(ditto, "cars") == 1);
         ditto.sync.stop();
         ditto.store.execute("UPDATE cars SET color = 'red' WHERE _id = 1").close();
         sender.store.execute("UPDATE cars SET color = 'green' WHERE _id = 1").close();
         ditto.sync.start();
-        Peers.eventually(() ->
+        Wait.until(() ->
                 Peers.await(sender.getStore().siblings("cars", 1, "color")).size() == 2);
         assertThat(Peers.await(sender.getStore().siblings("cars", 1, "color")))
                 .extracting(DittoCborSerializable::asStringOrNull)

@@ -10,6 +10,7 @@ import io.ibid.DittoAttachmentToken;
 import io.ibid.DittoQueryResultItem;
 import io.ibid.DittoTransaction;
 import io.ibid.core.value.Json;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,9 +21,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(180)
 class SupportBundleAcceptanceTest extends OneInstance {
     private static final String REQUEST = "EXECUTE FUNCTION system_request_support_bundle()";
 
@@ -140,7 +139,7 @@ class SupportBundleAcceptanceTest extends OneInstance {
         ditto.getStore().transaction(tx -> release);
         CompletableFuture<Void> first = ditto.getStore().execute(REQUEST).toCompletableFuture();
         CompletableFuture<Void> second = ditto.getStore().execute(REQUEST).toCompletableFuture();
-        Peers.eventually(() -> first.isDone() || second.isDone());
+        Wait.until(() -> first.isDone() || second.isDone());
         Thread.sleep(1_100);
         release.complete(DittoTransaction.Result.rollback());
 
@@ -162,7 +161,7 @@ class SupportBundleAcceptanceTest extends OneInstance {
         Peers.connect(ditto, other);
         ditto.sync.start();
         other.sync.start();
-        Peers.eventually(() -> Peers.count(other, "cars") == 1);
+        Wait.until(() -> Peers.count(other, "cars") == 1);
         assertThat(Peers.count(other, "__support_bundles")).isZero();
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.Ditto;
 import io.ibid.DittoException;
 import io.ibid.DittoQueryResult;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,13 +16,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("Sync status: the queries of the guide word for word (also strict mode with `(documents MAP)`); "
         + "a callback every 500 ms; commit id comparison; status flips quickly after peer loss (better "
         + "than 73 s).")
-@Timeout(180)
 @Tag("slow")
 class SyncStatusAcceptanceTest {
     @TempDir
@@ -49,7 +48,7 @@ class SyncStatusAcceptanceTest {
     @Test
     void the_queries_about_the_sync_status_work_word_for_word() throws Exception {
         ditto.sync.registerSubscription("SELECT * FROM cars");
-        Peers.eventually(() -> sender.presence.getGraph().getRemotePeers().size() == 1);
+        Wait.until(() -> sender.presence.getGraph().getRemotePeers().size() == 1);
         for (String query : List.of(
                 "SELECT * FROM system:data_sync_info",
                 "SELECT * FROM system:data_sync_info WHERE is_ditto_server = true",
@@ -58,7 +57,7 @@ class SyncStatusAcceptanceTest {
                         + " FROM system:data_sync_info")) {
             ditto.store.execute(query).close();
         }
-        Peers.eventually(() -> "Connected".equals(status(sender, "SELECT * FROM system:data_sync_info")));
+        Wait.until(() -> "Connected".equals(status(sender, "SELECT * FROM system:data_sync_info")));
         sender.store.execute("ALTER SYSTEM SET DQL_STRICT_MODE = true").close();
         assertThat(status(sender, "SELECT * FROM COLLECTION system:data_sync_info (documents MAP)"))
                 .isEqualTo("Connected");
@@ -90,21 +89,21 @@ class SyncStatusAcceptanceTest {
                 "SELECT documents.synced_up_to_local_commit_id AS n FROM system:data_sync_info",
                 result -> result.getItems()
                         .forEach(item -> synced.add((Long) item.getValue().get((Object) "n"))));
-        Peers.eventually(() -> !synced.isEmpty() && synced.getLast() >= commit);
+        Wait.until(() -> !synced.isEmpty() && synced.getLast() >= commit);
         assertThat(Peers.count(ditto, "cars")).isEqualTo(1);
         long begun = System.nanoTime();
         ditto.close();
-        Peers.eventually(() -> "Not Connected".equals(status(sender, "SELECT * FROM system:data_sync_info")));
+        Wait.until(() -> "Not Connected".equals(status(sender, "SELECT * FROM system:data_sync_info")));
         assertThat(System.nanoTime() - begun).isLessThan(5_000_000_000L);
         sender.sync.stop();
-        Peers.eventually(() -> "Disabled".equals(status(sender, "SELECT * FROM system:data_sync_info")));
+        Wait.until(() -> "Disabled".equals(status(sender, "SELECT * FROM system:data_sync_info")));
     }
 
     @Test
     void a_stage_completes_when_a_commit_has_arrived_at_a_peer_and_not_before() throws Exception {
         String key = ditto.presence.getGraph().getLocalPeer().getPeerKey();
         ditto.sync.registerSubscription("SELECT * FROM cars");
-        Peers.eventually(() -> sender.presence.getGraph().getRemotePeers().size() == 1);
+        Wait.until(() -> sender.presence.getGraph().getRemotePeers().size() == 1);
         ditto.sync.stop();
         long commit =
                 sender.store.execute("INSERT INTO cars DOCUMENTS ({'_id': 1})").getCommitId();

@@ -9,6 +9,7 @@ import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoPeer;
 import io.ibid.core.env.Logs;
+import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,10 +17,8 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** System parameters in the configuration, and the parameters about logs and presence. */
-@Timeout(180)
 class SystemParametersAcceptanceTest extends OneInstance {
 
     private DittoConfig config(Map<String, ?> parameters) {
@@ -100,14 +99,14 @@ class SystemParametersAcceptanceTest extends OneInstance {
         far.setDeviceName("far");
         List.of(middle, ditto, far).forEach(Ditto::startSync);
         // The middle peer's metadata travels behind everything that it would have relayed before.
-        Peers.eventually(() -> seenBy(middle).contains("far"));
+        Wait.until(() -> seenBy(middle).contains("far"));
         middle.getPresence().setPeerMetadata(Map.of("after", true));
-        Peers.eventually(() -> ditto.getPresence().getGraph().getRemotePeers().stream()
+        Wait.until(() -> ditto.getPresence().getGraph().getRemotePeers().stream()
                 .anyMatch(peer -> peer.getPeerMetadataJsonString().contains("after")));
         assertThat(seenBy(ditto)).containsExactly("middle");
 
         middle.store.execute("ALTER SYSTEM SET presence_use_multihop = true");
-        Peers.eventually(() -> seenBy(ditto).contains("far"));
+        Wait.until(() -> seenBy(ditto).contains("far"));
 
         ditto.store.execute("ALTER SYSTEM SET presence_use_multihop = false");
         assertThat(seenBy(ditto)).containsExactly("middle");

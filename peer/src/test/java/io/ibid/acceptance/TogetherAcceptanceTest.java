@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.testkit.Wait;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,11 +16,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Several instances in one process, and in two. */
-@Timeout(180)
 @Tag("slow")
 class TogetherAcceptanceTest {
     @TempDir
@@ -50,7 +49,7 @@ class TogetherAcceptanceTest {
             Peers.insert(all.get(i), "orders", Map.of("_id", i));
         }
         for (Ditto ditto : all) {
-            Peers.eventually(() -> Peers.count(ditto, "orders") == 10);
+            Wait.until(() -> Peers.count(ditto, "orders") == 10);
         }
     }
 
@@ -74,10 +73,10 @@ class TogetherAcceptanceTest {
                 .redirectOutput(directory.resolve("said").toFile())
                 .start();
         try {
-            Peers.eventually(() -> Peers.count(here, "orders") == 2);
+            Wait.until(() -> Peers.count(here, "orders") == 2);
             there.getOutputStream().write("end\n".getBytes(StandardCharsets.UTF_8));
             there.getOutputStream().flush();
-            assertThat(there.waitFor(20, TimeUnit.SECONDS)).isTrue();
+            assertThat(there.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(there.exitValue()).isZero();
         } finally {
             there.destroyForcibly();
@@ -92,7 +91,7 @@ class TogetherAcceptanceTest {
             ditto.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + arguments[1]));
             ditto.sync.registerSubscription("SELECT * FROM orders");
             ditto.sync.start();
-            Peers.eventually(() -> Peers.count(ditto, "orders") == 1);
+            Wait.until(() -> Peers.count(ditto, "orders") == 1);
             Peers.insert(ditto, "orders", Map.of("_id", "answer"));
             System.in.read();
         }

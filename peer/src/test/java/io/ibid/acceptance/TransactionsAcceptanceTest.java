@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.DittoException;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoTransaction;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.time.Duration;
 import java.util.List;
@@ -20,11 +21,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 @DisplayName("Transactions: RW exclusion, RO concurrency, mutation in RO rejected, rollback on throw, caught "
         + "statement error continues, nested detection, commitId visibility.")
-@Timeout(180)
 class TransactionsAcceptanceTest extends OneInstance {
     private static String insert(String id) {
         return "INSERT INTO orders DOCUMENTS ({'_id': '" + id + "'})";
@@ -179,7 +178,7 @@ class TransactionsAcceptanceTest extends OneInstance {
                     return CompletableFuture.completedFuture(DittoTransaction.Result.commit(seen));
                 });
         assertThat(Peers.await(outer).getValueOrNull()).isEqualTo(1);
-        Peers.eventually(() -> Peers.count(ditto, "orders") == 2);
+        Wait.until(() -> Peers.count(ditto, "orders") == 2);
     }
 
     @Test
@@ -201,14 +200,14 @@ class TransactionsAcceptanceTest extends OneInstance {
         List<Integer> seen = new CopyOnWriteArrayList<>();
         ditto.store.registerObserver(
                 "SELECT * FROM orders", result -> seen.add(result.getItems().size()));
-        Peers.eventually(() -> seen.equals(List.of(0)));
+        Wait.until(() -> seen.equals(List.of(0)));
         Peers.await(ditto.getStore().transaction(tx -> {
             for (int i = 0; i < 10; i++) {
                 Peers.await(tx.execute(insert("o" + i)));
             }
             return CompletableFuture.completedFuture(DittoTransaction.Result.commit(10));
         }));
-        Peers.eventually(() -> seen.contains(10));
+        Wait.until(() -> seen.contains(10));
         assertThat(seen).containsExactly(0, 10);
     }
 

@@ -9,6 +9,7 @@ import io.ibid.DittoAttachmentToken;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ class CollectionAttachmentTest {
                     fetched.complete(event.asCompleted().getAttachment());
                 }
             });
-            DittoAttachment attachment = fetched.get(60, TimeUnit.SECONDS);
+            DittoAttachment attachment = fetched.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThat(attachment.getData()).asString().isEqualTo("a flag");
             assertThat(attachment.getMetadata().get("name").asString()).isEqualTo("ensign");
             assertThat(flags.newAttachment(new ByteArrayInputStream(new byte[3]))

@@ -11,7 +11,6 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Generated conditions over generated documents select what they mean, with and without an index. */
@@ -25,7 +24,6 @@ class ConditionPropertyTest {
     Path directory;
 
     @Test
-    @Timeout(600)
     void a_generated_condition_selects_the_documents_for_which_it_holds() {
         int selected = 0;
         try (Ditto ditto = Opened.open(directory)) {

@@ -3,6 +3,7 @@ package io.ibid.legacy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,12 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @DisplayName("Diff/legacy event: insert, delete, update, move indices against a reference; Initial strictly "
         + "before Update (the 4.7.3 bug); list reorder.")
-@Timeout(180)
 class LiveQueryTest {
     @TempDir
     Path directory;
@@ -53,7 +52,7 @@ class LiveQueryTest {
     }
 
     private Call next() throws InterruptedException {
-        Call call = calls.poll(60, TimeUnit.SECONDS);
+        Call call = calls.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(call).as("the next call").isNotNull();
         return call;
     }
@@ -121,7 +120,7 @@ class LiveQueryTest {
         writer.join();
         cars.upsert(Map.of("_id", "last"));
         for (BlockingQueue<Boolean> initial : seen) {
-            assertThat(initial.poll(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(initial.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
         live.forEach(DittoLiveQuery::stop);
         assertThat(seen).allSatisfy(initial -> assertThat(initial).doesNotContain(true));
@@ -225,16 +224,16 @@ class LiveQueryTest {
             assertThat(document).isSameAs(event.getNewDocument());
             events.add(event);
         });
-        DittoSingleDocumentLiveQueryEvent absent = events.poll(60, TimeUnit.SECONDS);
+        DittoSingleDocumentLiveQueryEvent absent = events.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(absent).isEqualTo(new DittoSingleDocumentLiveQueryEvent(true, null, null));
         cars.upsert(Map.of("_id", 1, "color", "red"));
-        DittoSingleDocumentLiveQueryEvent inserted = events.poll(60, TimeUnit.SECONDS);
+        DittoSingleDocumentLiveQueryEvent inserted = events.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(inserted).isNotNull();
         assertThat(inserted.isInitial()).isFalse();
         assertThat(inserted.getOldDocument()).isNull();
         assertThat(inserted.getNewDocument()).hasToString("{\"_id\":1,\"color\":\"red\"}");
         cars.findById(1).remove();
-        DittoSingleDocumentLiveQueryEvent removed = events.poll(60, TimeUnit.SECONDS);
+        DittoSingleDocumentLiveQueryEvent removed = events.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(removed).isNotNull();
         assertThat(removed.getOldDocument()).isEqualTo(inserted.getNewDocument());
         assertThat(removed.getNewDocument()).isNull();
@@ -245,11 +244,11 @@ class LiveQueryTest {
     void collections_are_observed() throws Exception {
         BlockingQueue<DittoCollectionsEvent> events = new LinkedBlockingQueue<>();
         ditto.store.collections().observeLocal(events::add);
-        DittoCollectionsEvent first = events.poll(60, TimeUnit.SECONDS);
+        DittoCollectionsEvent first = events.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(first).isNotNull();
         assertThat(first.isInitial()).isTrue();
         cars.upsert(Map.of("_id", 1));
-        DittoCollectionsEvent second = events.poll(60, TimeUnit.SECONDS);
+        DittoCollectionsEvent second = events.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(second).isNotNull();
         assertThat(second.getCollections()).containsExactly(cars);
         assertThat(second.getInsertions()).containsExactly(0);

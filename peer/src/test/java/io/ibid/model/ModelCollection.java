@@ -1,14 +1,12 @@
 package io.ibid.model;
 
-import java.time.Duration;
-import java.time.Instant;
+import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /** The plain map that a collection must equal on the peer that writes it, and the comparisons with it. */
@@ -119,15 +117,9 @@ class ModelCollection {
 
     /** Polls, with backoff, until no difference is left. */
     static void await(String subject, Supplier<Optional<String>> difference) {
-        Instant deadline = Instant.now().plus(PeerProcess.PATIENCE);
-        long pauseMs = 2;
-        for (Optional<String> left = difference.get(); left.isPresent(); left = difference.get()) {
-            if (Instant.now().isAfter(deadline)) {
-                throw new AssertionError(subject + " does not catch up: " + left.get());
-            }
-            LockSupport.parkNanos(Duration.ofMillis(pauseMs).toNanos());
-            pauseMs += pauseMs / 4 + 1;
-        }
+        Wait.explained(() -> subject + " does not catch up")
+                .everyMs(200)
+                .untilValue(difference::get, Optional::isEmpty);
     }
 
     @Override

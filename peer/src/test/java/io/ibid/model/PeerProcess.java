@@ -1,5 +1,6 @@
 package io.ibid.model;
 
+import io.ibid.testkit.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.io.ObjectInputStream;
@@ -19,8 +20,6 @@ import java.util.concurrent.TimeUnit;
 
 /** The test's handle on an {@link App} in another JVM. The folder and the log outlive the process. */
 final class PeerProcess implements AutoCloseable {
-    /** How long the test waits for anything. Only a standstill takes that long, even on a busy machine. */
-    static final Duration PATIENCE = Duration.ofMinutes(2);
 
     /** A request without an answer. */
     interface Command extends Serializable {
@@ -78,9 +77,9 @@ final class PeerProcess implements AutoCloseable {
     }
 
     <T> T ask(App.Request<T> request) {
-        return askAndKillAfter(PATIENCE, request)
+        return askAndKillAfter(Wait.LIMIT, request)
                 .orElseThrow(() ->
-                        new AssertionError(name + " died, or did not answer within " + PATIENCE.toSeconds() + " s"));
+                        new AssertionError(name + " died, or did not answer within " + Wait.LIMIT.toSeconds() + " s"));
     }
 
     /** Sends SIGKILL if the request takes longer than {@code delay}. Empty if the process died before it answered. */

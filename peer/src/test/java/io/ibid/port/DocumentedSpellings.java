@@ -3,6 +3,7 @@ package io.ibid.port;
 import io.ibid.*;
 import io.ibid.serialization.DittoCborSerializable;
 import io.ibid.serialization.DittoJsonSerializable;
+import io.ibid.testkit.Wait;
 import io.ibid.transports.*;
 import java.io.File;
 import java.io.IOException;
@@ -96,7 +97,7 @@ final class DocumentedSpellings {
                         .build());
         inserted.toCompletableFuture().join();
         CompletionStage<DittoQueryResult> raw = store.executeRaw("SELECT * FROM tasks");
-        try (DittoQueryResult result = raw.toCompletableFuture().get(60, TimeUnit.SECONDS)) {
+        try (DittoQueryResult result = raw.toCompletableFuture().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)) {
             Long commit = result.getCommitId();
             for (DittoCborSerializable id : result.getMutatedDocumentIds()) {
                 System.out.println(id.asString());

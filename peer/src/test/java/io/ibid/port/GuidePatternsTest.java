@@ -3,6 +3,7 @@ package io.ibid.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.*;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.net.InetAddress;
@@ -11,20 +12,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.*;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The code of the guides on sync scopes and on the sync status, as it stands there but for the imports. */
 @DisplayName("A compile-only source set with: both quickstart files' call patterns, the snippets of the "
         + "guides in both APIs, the docs' transport snippets (both spellings), `catch` clauses for every "
         + "declared exception, explicit and implicit lambdas for all listener kinds.")
-@Timeout(180)
 class GuidePatternsTest {
     @TempDir
     Path directory;
@@ -58,14 +56,10 @@ class GuidePatternsTest {
                 .build());
         remote.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));
         remote.getSync().start();
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (ditto.store
+        Wait.until(() -> !ditto.store
                 .execute("SELECT * FROM system:data_sync_info WHERE documents.sync_session_status = 'Connected'")
                 .getItems()
-                .isEmpty()) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            Thread.sleep(10);
-        }
+                .isEmpty());
         return remote.getPresence().getGraph().getLocalPeer().getPeerKey();
     }
 

@@ -11,6 +11,7 @@ import io.ibid.DittoSyncSubscription;
 import io.ibid.legacy.DefaultDittoDependencies;
 import io.ibid.legacy.DittoDependencies;
 import io.ibid.legacy.DittoIdentity;
+import io.ibid.testkit.Wait;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -123,13 +124,13 @@ class OlderTaskListTest {
     @Tag("slow")
     void a_task_list_of_version_4_works_with_other_imports() throws Exception {
         initDitto();
-        assertThat(shown.poll(60, TimeUnit.SECONDS)).isEmpty();
+        assertThat(shown.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
         createTask("milk");
-        assertThat(shown.poll(60, TimeUnit.SECONDS)).containsExactly("milk");
+        assertThat(shown.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("milk");
         createTask("eggs");
-        assertThat(shown.poll(60, TimeUnit.SECONDS)).containsExactly("eggs", "milk");
+        assertThat(shown.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("eggs", "milk");
         deleteTask("milk");
-        assertThat(shown.poll(60, TimeUnit.SECONDS)).containsExactly("eggs");
+        assertThat(shown.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("eggs");
         assertThat(failures).isEmpty();
 
         createTask("eggs");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.*;
 import io.ibid.legacy.*;
+import io.ibid.testkit.Wait;
 import java.io.File;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -86,7 +87,7 @@ class OldestTaskListTest {
     }
 
     private String step() throws InterruptedException {
-        return steps.poll(60, TimeUnit.SECONDS);
+        return steps.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test

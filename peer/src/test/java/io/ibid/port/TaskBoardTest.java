@@ -16,6 +16,7 @@ import io.ibid.DittoStoreObserver;
 import io.ibid.DittoSync;
 import io.ibid.DittoSyncSubscription;
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.testkit.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -174,15 +175,15 @@ class TaskBoardTest {
         BlockingQueue<List<Task>> shown = new LinkedBlockingQueue<>();
         DittoSyncSubscription subscription = tasks.subscribe();
         DittoStoreObserver observer = tasks.observe(shown::add);
-        assertThat(shown.poll(60, TimeUnit.SECONDS)).isEmpty();
+        assertThat(shown.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
 
         Task milk = new Task("1", "milk", false);
         tasks.save(milk).toCompletableFuture().get();
-        assertThat(shown.poll(60, TimeUnit.SECONDS)).containsExactly(milk);
+        assertThat(shown.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly(milk);
         assertThat(tasks.all().toCompletableFuture().get()).containsExactly(milk);
         assertThat(tasks.byId("1").toCompletableFuture().get()).contains(milk);
         tasks.delete("1");
-        assertThat(shown.poll(60, TimeUnit.SECONDS)).isEmpty();
+        assertThat(shown.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
 
         manager.setSyncEnabled(false);
         assertThat(manager.ditto.getSync().isActive()).isFalse();

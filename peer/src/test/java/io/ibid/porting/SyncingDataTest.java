@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.*;
 import io.ibid.legacy.*;
+import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -21,11 +22,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The calls and patterns of the guide to syncing data: subscriptions, live queries, eviction, windows of time, states, soft deletes. */
-@Timeout(300)
 class SyncingDataTest {
     @TempDir
     Path directory;
@@ -68,23 +67,15 @@ class SyncingDataTest {
                 .toList();
     }
 
-    private static void await(Ditto peer, String collection, Object... ids) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!ids(peer, collection).equals(List.of(ids)) && System.nanoTime() < end) {
-            Thread.sleep(20);
-        }
-        assertThat(ids(peer, collection)).containsExactly(ids);
+    private static void await(Ditto peer, String collection, Object... ids) {
+        Wait.untilAsserted(() -> assertThat(ids(peer, collection)).containsExactly(ids));
     }
 
     /** Whatever was on its way has arrived, because a later write of the same peer has. */
     private void awaitMark(String mark) throws InterruptedException {
         DittoSubscription marks = ditto.store.collection("marks").findAll().subscribe();
         other.store.collection("marks").upsert(Map.of("_id", mark));
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!ids(ditto, "marks").contains(mark) && System.nanoTime() < end) {
-            Thread.sleep(20);
-        }
-        assertThat(ids(ditto, "marks")).contains(mark);
+        Wait.until(() -> ids(ditto, "marks"), found -> found.contains(mark));
         marks.cancel();
     }
 
@@ -98,14 +89,14 @@ class SyncingDataTest {
         liveQuery = ditto.store.collection("cars").find("color == 'red'").observeLocal((cars, event) -> {
             shown.add(cars);
         });
-        assertThat(shown.poll(60, TimeUnit.SECONDS)).isEmpty();
+        assertThat(shown.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
 
         Map<String, Object> content = new HashMap<>();
         content.put("model", "Ford");
         content.put("color", "black");
         other.store.collection("cars").upsert(content);
         other.store.collection("cars").upsert(Map.of("_id", "r", "model", "Ford", "color", "red"));
-        List<DittoDocument> cars = shown.poll(60, TimeUnit.SECONDS);
+        List<DittoDocument> cars = shown.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(cars).isNotNull().hasSize(1);
         assertThat(cars.getFirst().get("model").getStringValue()).isEqualTo("Ford");
 
@@ -201,9 +192,9 @@ class SyncingDataTest {
                 .update(note -> note.get("isDeleted").set(true));
         BlockingQueue<List<DittoDocument>> deleted = new LinkedBlockingQueue<>();
         notes.find("isDeleted == true").observeLocal((documents, event) -> deleted.add(documents));
-        List<DittoDocument> last = deleted.poll(60, TimeUnit.SECONDS);
+        List<DittoDocument> last = deleted.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         while (last != null && last.isEmpty()) {
-            last = deleted.poll(60, TimeUnit.SECONDS);
+            last = deleted.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         }
         assertThat(last).isNotNull();
         // evicting old data once a week
@@ -276,11 +267,11 @@ class SyncingDataTest {
                 .find("status != 'COMPLETE'")
                 .observeLocal((orders, event) -> frontPage.add(orders));
         assertThat(liveQuery.isStopped()).isFalse();
-        assertThat(frontPage.poll(60, TimeUnit.SECONDS)).hasSize(1);
+        assertThat(frontPage.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).hasSize(1);
         int id = 1;
         // Once an order has been completed, document as "FILLED". Live queries will fire and update the front-page.
         ditto.collection("orders").upsert(Map.of("_id", id, "status", "COMPLETE"));
-        assertThat(frontPage.poll(60, TimeUnit.SECONDS)).isEmpty();
+        assertThat(frontPage.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
         query.cancel();
         assertThat(ditto.collection("orders").find("status == 'COMPLETE'").evict())
                 .containsExactly(new DittoDocumentId(1));
@@ -303,7 +294,7 @@ class SyncingDataTest {
     void increments_of_two_peers_add_up_and_each_sees_the_other() throws Exception {
         BlockingQueue<List<DittoRemotePeer>> peers = new LinkedBlockingQueue<>();
         DittoPeersObserver observer = ditto.observePeers(peers::add);
-        assertThat(peers.poll(60, TimeUnit.SECONDS)).isEmpty();
+        assertThat(peers.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
         subscription = ditto.collection("pages").findAll().subscribe();
         other.collection("pages").findAll().subscribe();
         ditto.collection("pages").upsert(Map.of("_id", 1, "views", new DittoCounter()));
@@ -322,13 +313,13 @@ class SyncingDataTest {
                     views.add(page.get("views").getDoubleValue());
                 }
             });
-            Double last = views.poll(60, TimeUnit.SECONDS);
+            Double last = views.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             while (last != null && last != 7) {
-                last = views.poll(60, TimeUnit.SECONDS);
+                last = views.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             }
             assertThat(last).isEqualTo(7);
         }
-        assertThat(peers.poll(60, TimeUnit.SECONDS)).hasSize(1).allSatisfy(peer -> {
+        assertThat(peers.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).hasSize(1).allSatisfy(peer -> {
             assertThat(peer.getPeerKey()).startsWith("pk");
             assertThat(peer.isServer()).isFalse();
         });

@@ -3,6 +3,7 @@ package io.ibid.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -53,7 +54,7 @@ final class HttpDocumentTest {
         builder.environment().put("KEY", RealServer.KEY);
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(process.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         return output;
     }
 }

@@ -2,6 +2,7 @@ package io.ibid.server;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import io.ibid.testkit.Wait;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +20,7 @@ public final class RawConnection implements AutoCloseable {
 
     public RawConnection(int port) throws IOException {
         socket = new Socket(InetAddress.getLoopbackAddress(), port);
-        socket.setSoTimeout(60_000);
+        socket.setSoTimeout(Wait.LIMIT_MS);
     }
 
     public RawConnection send(String bytes) throws IOException {

@@ -9,6 +9,7 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -26,7 +26,6 @@ import org.junit.jupiter.api.io.TempDir;
  * left: they synced one note each, then the device wrote a third while the server was down. {@code api-key.txt} is the generated key.
  */
 @Tag("slow")
-@Timeout(60)
 final class ReleasedServerFolderTest {
     private static final String SELECT = "SELECT * FROM notes";
 
@@ -52,9 +51,7 @@ final class ReleasedServerFolderTest {
             device.subscribe(SELECT, Value.Struct.EMPTY);
             device.sync().logins().use(ServerAddress.parse(url), Logins.DEVELOPMENT, "development");
             device.sync().start(List.of(), List.of(url));
-            while (!run(server, key, SELECT).contains("written-offline") || count(device) < 4) {
-                Thread.sleep(20);
-            }
+            Wait.until(() -> run(server, key, SELECT).contains("written-offline") && count(device) >= 4);
         }
     }
 

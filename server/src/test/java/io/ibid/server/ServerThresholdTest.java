@@ -36,6 +36,7 @@ import io.ibid.server.admin.BackupRouteTest;
 import io.ibid.server.api.ObserveTest;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.transfer.TransferRoutesTest;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -52,12 +53,10 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Crosses every threshold of the HTTP server, over loopback sockets. */
 @Tag("slow")
-@Timeout(300)
 final class ServerThresholdTest {
     private static final String POST =
             "POST /api/v5/store/execute HTTP/1.1\r\nHost: a\r\nAuthorization: " + TestServer.KEY + "\r\n";
@@ -97,12 +96,6 @@ final class ServerThresholdTest {
     private static <T> T withTuning(Tuning tuning, Callable<T> body) throws Exception {
         try (Tuning.Scope scope = tuning.install()) {
             return body.call();
-        }
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) {
-            Thread.sleep(10);
         }
     }
 
@@ -158,7 +151,7 @@ final class ServerThresholdTest {
                         .isEqualTo(new Value.Array(
                                 ids.stream().<Value>map(Value::of).toList()));
             }
-            await(() ->
+            Wait.until(() ->
                     server.execute("SELECT COUNT(*) AS n FROM notes").body().contains("{\"n\":" + model.size() + "}"));
             String expected = model.entrySet().stream()
                     .map(entry -> note(entry.getKey(), entry.getValue()))
@@ -205,7 +198,7 @@ final class ServerThresholdTest {
                 assertThat(refused.headers().firstValue("Retry-After")).hasValue("1");
                 assertThat(server.execute("ROWS 1 1").statusCode()).isEqualTo(200);
             }
-            await(() -> good.call().statusCode() == 200);
+            Wait.until(() -> good.call().statusCode() == 200);
         }
     }
 
@@ -275,7 +268,7 @@ final class ServerThresholdTest {
                 insert(device, "late", "arrived");
                 server.database.sync().askBeforeConnecting(null);
                 approval.join().accept(true);
-                await(() -> server.execute("SELECT * FROM notes").body().contains("arrived"));
+                Wait.until(() -> server.execute("SELECT * FROM notes").body().contains("arrived"));
             }
         }
     }
@@ -333,7 +326,7 @@ final class ServerThresholdTest {
         try (Tuning.Scope scope = production.with(LOGIN_LIFE_MS, 0).install();
                 RealServer server = new RealServer(directory.resolve("expired"));
                 OpenDatabase device = deviceOf(server)) {
-            await(() -> device.sync().remotePeers().toString().contains("the login has expired"));
+            Wait.until(() -> device.sync().remotePeers().toString().contains("the login has expired"));
         }
     }
 
@@ -343,7 +336,7 @@ final class ServerThresholdTest {
                 RealServer server = new RealServer(directory.resolve("remote"));
                 OpenDatabase device = deviceOf(server)) {
             insert(device, "short", "text of the device");
-            await(() -> server.ask("v5", ASK, "{}").body().contains("text of the device"));
+            Wait.until(() -> server.ask("v5", ASK, "{}").body().contains("text of the device"));
             insert(device, "long", "x".repeat(2_000));
             assertThat(server.ask("v5", ASK, "{}").body()).contains("\"code\"").doesNotContain("xxx");
         }

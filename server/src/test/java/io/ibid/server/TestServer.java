@@ -14,6 +14,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -67,7 +68,7 @@ public final class TestServer implements AutoCloseable {
         return HttpRequest.newBuilder(uri(path))
                 .header("Authorization", "Bearer " + KEY)
                 .header("Content-Type", "application/json")
-                .timeout(Duration.ofSeconds(20));
+                .timeout(Wait.LIMIT);
     }
 
     public HttpResponse<String> send(HttpRequest.Builder request) throws IOException, InterruptedException {

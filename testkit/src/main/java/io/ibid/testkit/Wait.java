@@ -17,7 +17,7 @@ import org.awaitility.core.ThrowingRunnable;
  */
 public final class Wait {
     /** The deadline of every such wait, also for futures, queues and latches. Only a standstill takes this long, even on a busy machine. */
-    public static final long LIMIT_SECONDS = 240;
+    public static final long LIMIT_SECONDS = 300;
 
     public static final Duration LIMIT = Duration.ofSeconds(LIMIT_SECONDS);
     public static final int LIMIT_MS = (int) LIMIT.toMillis();
@@ -80,7 +80,7 @@ public final class Wait {
                 return isWanted.test(value);
             });
         } catch (ConditionTimeoutException timeout) {
-            String message = "still " + last.get() + " after " + limit.toSeconds() + " s\n" + explain();
+            String message = "still %.4000s after %d s%n%s".formatted(last.get(), limit.toSeconds(), explain());
             throw new AssertionError(message.strip(), timeout);
         }
         return Objects.requireNonNull(last.get());

@@ -18,11 +18,9 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code /api/v5/import} and {@code /api/v5/export} with the formats of the command line. */
-@Timeout(120)
 class ServedTransferTest {
     private static final String KEY = "0123456789abcdef";
     private static OpenDatabase database;

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The options of {@code serve} for a cluster, and what other commands make of a cluster and its folders. */
@@ -102,7 +101,6 @@ class ClusterCommandsTest {
 
     @Test
     @Tag("long")
-    @Timeout(400)
     void the_folder_of_a_stopped_server_can_be_read_and_checked_but_not_changed() {
         String data;
         try (LocalCluster cluster = new LocalCluster(folder, TestKafka.bootstrap(), API_KEY, LocalCluster.SMALL_JVM)) {

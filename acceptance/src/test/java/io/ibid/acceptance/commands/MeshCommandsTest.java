@@ -8,6 +8,7 @@ import io.ibid.acceptance.mesh.Fixture.Member;
 import io.ibid.cli.Main;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -89,7 +90,7 @@ class MeshCommandsTest {
         Member relay = fixture.peer("\u001b[2Jrelay").start(till.address());
         fixture.peer("kitchen").subscribe(CARS).start(relay.address());
         String url = till.serve();
-        Fixture.await(
+        Wait.until(
                 () -> till.database.mesh().graph().others(),
                 others -> others.size() == 2 && others.stream().allMatch(other -> other.description() != null));
 
@@ -115,9 +116,9 @@ class MeshCommandsTest {
         String url = till.serve();
         Thread watch = Thread.ofVirtual().start(() -> run("status", url, "--watch"));
         try {
-            Fixture.await(out::toString, text -> text.contains("1 device in the mesh"));
+            Wait.until(out::toString, text -> text.contains("1 device in the mesh"));
             fixture.peer("kitchen").start(till.address());
-            Fixture.await(out::toString, text -> text.contains("└─ kitchen") && text.contains("no_subscription"));
+            Wait.until(out::toString, text -> text.contains("└─ kitchen") && text.contains("no_subscription"));
         } finally {
             watch.interrupt();
             watch.join();

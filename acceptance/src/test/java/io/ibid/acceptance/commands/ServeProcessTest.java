@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
 import io.ibid.cli.Main;
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -82,7 +83,7 @@ class ServeProcessTest {
         assertThat(out.toString()).isEqualTo("1 document written: 1 (commit 1)\n{\"_id\":1}\n");
 
         server.toHandle().destroy(); // SIGTERM
-        assertThat(server.waitFor(20, TimeUnit.SECONDS)).isTrue();
+        assertThat(server.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(server.exitValue()).isZero();
         assertThat(folder.resolve("err")).content().doesNotContain("WARNING", "Exception", "error:");
 

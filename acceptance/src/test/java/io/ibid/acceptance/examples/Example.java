@@ -2,6 +2,7 @@ package io.ibid.acceptance.examples;
 
 import io.ibid.acceptance.Launched;
 import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +17,6 @@ import java.util.concurrent.TimeUnit;
 
 /** An example that runs between pipes, as the launcher starts it. */
 final class Example implements AutoCloseable {
-    private static final int PATIENCE_SECONDS = 40;
 
     /** The class path is longer than a command may be for some who start it. Examples multicast on loopback only. */
     static final Map<String, String> ENVIRONMENT =
@@ -78,20 +78,14 @@ final class Example implements AutoCloseable {
     }
 
     /** Waits until it has said this, after what was waited for before. */
-    void says(String text) throws IOException, InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (true) {
-            String said = Files.readString(out);
-            int at = said.indexOf(text, heard);
-            if (at >= 0) {
-                heard = at + text.length();
-                return;
-            }
-            if (System.nanoTime() > end || !process.isAlive()) {
-                throw new AssertionError("it does not say \"" + text + "\", but: " + said);
-            }
-            Thread.sleep(20);
+    void says(String text) throws IOException {
+        Wait.explained(() -> "waited for \"" + text + "\" in: " + output())
+                .untilTrue(() -> !process.isAlive() || output().indexOf(text, heard) >= 0);
+        int at = output().indexOf(text, heard);
+        if (at < 0) {
+            throw new AssertionError("it ended without saying \"" + text + "\": " + output());
         }
+        heard = at + text.length();
     }
 
     /** All that it has written to stdout and stderr. */
@@ -101,7 +95,7 @@ final class Example implements AutoCloseable {
 
     /** Its exit code. */
     int ended() throws IOException, InterruptedException {
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)) {
             throw new AssertionError("it does not end; it said " + Files.readString(out));
         }
         return process.exitValue();

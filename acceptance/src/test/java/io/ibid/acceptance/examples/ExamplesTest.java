@@ -15,12 +15,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The examples do what their pages say, started by the commands that stand there. */
 @Tag("slow")
-@Timeout(180)
 class ExamplesTest {
     private static final Path EXAMPLES = root().resolve("examples");
     private static final int LINES_MAX = 200;

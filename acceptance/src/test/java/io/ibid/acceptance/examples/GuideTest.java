@@ -15,12 +15,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the guide: saves the programs of its pages, and runs their commands as processes. Only the ports differ. {@code GettingStartedTest} follows the first page. */
 @Tag("slow")
-@Timeout(300)
 final class GuideTest {
     private static final Path GUIDE = Path.of("..", "docs", "guide");
     private static final Pattern PROGRAM = Pattern.compile("```java\n(import [^`]*?public class (\\w+)[^`]*)```");

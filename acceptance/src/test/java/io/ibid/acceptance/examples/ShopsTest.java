@@ -13,6 +13,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -29,14 +30,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -44,7 +42,6 @@ import org.junit.jupiter.api.io.TempDir;
  * so compression leaves them readable, and each search for one also finds a secret that belongs there.
  */
 @Tag("slow")
-@Timeout(300)
 final class ShopsTest {
     private static final Path SHOPS =
             Path.of("../examples/shops").toAbsolutePath().normalize();
@@ -124,12 +121,12 @@ final class ShopsTest {
                         .get()
                         .exception())
                 .isNull();
-        await(() -> !query(max, "orders").contains(northOrder));
-        await(() -> !query(max, "orders").contains((String) formerToken.get("id")));
+        Wait.until(() -> !query(max, "orders").contains(northOrder));
+        Wait.until(() -> !query(max, "orders").contains((String) formerToken.get("id")));
         String afterNarrowing = order(ann, "north");
-        await(() -> operatorView().contains(afterNarrowing));
+        Wait.until(() -> operatorView().contains(afterNarrowing));
         String last = order(sam, "south");
-        await(() -> operatorView().contains(last));
+        Wait.until(() -> operatorView().contains(last));
         CompletableFuture<String> formerPhoto = fetch(max, formerToken);
 
         devicesSyncAndRevokeWithoutTheServer(ann);
@@ -170,7 +167,7 @@ final class ShopsTest {
         assertThat(ibid(command("./ibid revocations create ").replace("--user ann", "--user ben"))
                         .ended())
                 .isZero();
-        await(() -> query(cat, "system:revocations").contains("stolen"));
+        Wait.until(() -> query(cat, "system:revocations").contains("stolen"));
         String afterRevocation = order(ann, "north");
         await(cat, afterRevocation);
         await(ann, order(cat, "north"));
@@ -319,17 +316,7 @@ final class ShopsTest {
     }
 
     private static void await(Ditto device, String text) throws Exception {
-        await(() -> query(device, "orders").contains(text));
-    }
-
-    private static void await(Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.call()) {
-            assertThat(System.nanoTime())
-                    .as("the condition holds within a minute")
-                    .isLessThan(deadline);
-            Thread.sleep(50);
-        }
+        Wait.until(() -> query(device, "orders").contains(text));
     }
 
     private String secret() {

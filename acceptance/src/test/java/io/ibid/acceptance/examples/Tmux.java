@@ -1,16 +1,15 @@
 package io.ibid.acceptance.examples;
 
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 
 /** Real terminals, held by a tmux of our own. */
 final class Tmux implements AutoCloseable {
-    private static final long PATIENCE_S = 40;
 
     private final Path folder;
     private final Thread hook = new Thread(this::end, "end-the-terminals");
@@ -41,16 +40,10 @@ final class Tmux implements AutoCloseable {
         }
 
         /** Waits until these are the last lines. */
-        void endsWith(String text) throws IOException, InterruptedException {
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
-            String shown = shown();
-            while (!shown.endsWith(text)) {
-                if (System.nanoTime() > end) {
-                    throw new AssertionError("it does not end with \"" + text + "\":\n" + shown);
-                }
-                Thread.sleep(50);
-                shown = shown();
-            }
+        void endsWith(String text) {
+            Wait.explained(() -> "waited for the end \"" + text + "\"")
+                    .everyMs(50)
+                    .untilValue(this::shown, shown -> shown.endsWith(text));
         }
 
         private String shown() throws IOException, InterruptedException {

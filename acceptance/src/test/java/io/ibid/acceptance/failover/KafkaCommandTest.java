@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 import io.ibid.acceptance.Launched;
 import io.ibid.acceptance.processes.Child;
 import io.ibid.cluster.KafkaSettings;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -49,7 +50,7 @@ class KafkaCommandTest {
 
         int port = Integer.parseInt(brokers.substring(brokers.indexOf(':') + 1));
         try (Socket toBroker = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            toBroker.setSoTimeout(120_000);
+            toBroker.setSoTimeout(Wait.LIMIT_MS);
             first.destroyForcibly().waitFor();
             awaitEnd(toBroker);
         }

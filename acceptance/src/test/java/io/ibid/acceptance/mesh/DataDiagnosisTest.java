@@ -9,6 +9,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.diagnosis.Cause;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,7 +63,7 @@ class DataDiagnosisTest {
         assertThat(kitchen.findings().getFirst().get("peer")).isEqualTo(Value.of(relay.database.peerKey()));
 
         relay.subscribe(RED_CARS);
-        Fixture.await(
+        Wait.until(
                 () -> kitchen.awaitCauses(Cause.NARROW_RELAY).getFirst(),
                 message -> message.contains("only some documents"));
         assertThat(kitchen.execute(CARS)).isEmpty();
@@ -89,7 +90,7 @@ class DataDiagnosisTest {
         Member kitchen = fixture.peer("kitchen").subscribe(CARS).start(narrow.address(), wide.address());
         Member leaf = fixture.peer("leaf").subscribe(RED_CARS).start(narrow.address());
         for (Member member : List.of(narrow, wide, till, kitchen, leaf)) {
-            Fixture.await(
+            Wait.until(
                     () -> member.database.mesh().graph().others(),
                     others -> others.size() == 4 && others.stream().allMatch(other -> other.subscriptions() != null));
             member.awaitCauses();
@@ -119,9 +120,9 @@ class DataDiagnosisTest {
                 Value.Struct.EMPTY,
                 ExecuteOptions.FLEXIBLE,
                 result -> findings.set(result.rest().size()));
-        Fixture.await(findings::get, count -> count == 1);
+        Wait.until(findings::get, count -> count == 1);
         till.subscribe(CARS);
-        Fixture.await(findings::get, count -> count == 0);
+        Wait.until(findings::get, count -> count == 0);
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.diagnosis.Cause;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Wait;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -57,7 +58,7 @@ class DiscoveryDiagnosisTest {
 
         peers.getFirst().database.close();
         for (Member peer : peers.subList(1, 8)) {
-            Fixture.await(() -> peer.database.mesh().graph().others(), others -> others.size() == 6);
+            Wait.until(() -> peer.database.mesh().graph().others(), others -> others.size() == 6);
             peer.awaitCauses();
         }
     }

@@ -1,7 +1,5 @@
 package io.ibid.acceptance.mesh;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.InterfaceFilter;
@@ -15,17 +13,15 @@ import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -33,8 +29,6 @@ import java.util.stream.Stream;
 public final class Fixture implements AutoCloseable {
     public static final String KEY = "the-operator-key-of-this-test";
     public static final String CARS = "SELECT * FROM cars";
-
-    private static final Duration LIMIT = Duration.ofSeconds(25);
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
 
@@ -91,7 +85,7 @@ public final class Fixture implements AutoCloseable {
         public List<String> awaitCauses(Cause... causes) {
             List<String> codes = Stream.of(causes).map(Cause::code).toList();
             return texts(
-                    await(
+                    Wait.until(
                             this::findings,
                             rows -> texts(rows, "cause").stream()
                                     .distinct()
@@ -102,14 +96,14 @@ public final class Fixture implements AutoCloseable {
 
         /** Waits until it is connected to so many peers, and has no finding. */
         public void awaitHealthy(int connected) {
-            await(
+            Wait.until(
                     () -> execute("SELECT * FROM system:sync_peers WHERE status = 'Connected'"),
                     rows -> rows.size() == connected);
             awaitCauses();
         }
 
         public void awaitCars(int count) {
-            await(() -> execute(CARS), rows -> rows.size() == count);
+            Wait.until(() -> execute(CARS), rows -> rows.size() == count);
         }
     }
 
@@ -164,23 +158,6 @@ public final class Fixture implements AutoCloseable {
         return rows.stream()
                 .map(row -> row.get(field) instanceof Value.Text(String text) ? text : "")
                 .toList();
-    }
-
-    public static <T> T await(Supplier<T> read, Predicate<T> isWanted) {
-        long deadlineNs = System.nanoTime() + LIMIT.toNanos();
-        T value = read.get();
-        while (!isWanted.test(value)) {
-            assertThat(deadlineNs - System.nanoTime())
-                    .as("the time left, with %s", value)
-                    .isPositive();
-            try {
-                Thread.sleep(30);
-            } catch (InterruptedException interrupted) {
-                throw new AssertionError(interrupted);
-            }
-            value = read.get();
-        }
-        return value;
     }
 
     @Override

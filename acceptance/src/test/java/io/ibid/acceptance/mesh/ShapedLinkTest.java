@@ -10,6 +10,7 @@ import io.ibid.DittoFactory;
 import io.ibid.bench.links.Shape;
 import io.ibid.bench.links.ShapingRelay;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Wait;
 import io.ibid.transports.DittoByteStream;
 import io.ibid.transports.DittoLinkProfile;
 import java.io.ByteArrayInputStream;
@@ -27,13 +28,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Real sockets and real time, through a {@link ShapingRelay}. The simulator's {@code SlowLinkTest} shows the same without a clock. */
 @Tag("long")
 @Tag("alone")
-@Timeout(180)
 class ShapedLinkTest {
     private static final String KEY = SharedKey.generatePem();
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -142,12 +141,10 @@ class ShapedLinkTest {
     }
 
     private static void awaitValue(Ditto reader, Object id, int value) throws InterruptedException {
-        while (reader.store
+        Wait.until(() -> !reader.store
                 .execute("SELECT * FROM notes WHERE _id = :id AND x = :x", Map.of("id", id, "x", value))
                 .getItems()
-                .isEmpty()) {
-            Thread.sleep(10);
-        }
+                .isEmpty());
     }
 
     private static long msSince(long startNs) {

@@ -8,6 +8,7 @@ import io.ibid.core.threshold.ChooserThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.diagnosis.Cause;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ class ShopPathsTest extends LoginFixture {
     }
 
     private static void awaitOrders(Member till, int count) {
-        Fixture.await(() -> till.execute(ORDERS), rows -> rows.size() == count);
+        Wait.until(() -> till.execute(ORDERS), rows -> rows.size() == count);
     }
 
     @Test
@@ -88,7 +89,7 @@ class ShopPathsTest extends LoginFixture {
         Member north = till("north till", "'north'").start(gateway.address());
         takeOrder(north, "'north'", 1);
         awaitOrders(server, 1);
-        Fixture.await(() -> server.database.mesh().graph().others(), others -> others.size() == 2);
+        Wait.until(() -> server.database.mesh().graph().others(), others -> others.size() == 2);
         List.of(server, gateway, north).forEach(Member::awaitCauses);
 
         Member south = till("south till", "'south'").start(gateway.address());
@@ -106,7 +107,7 @@ class ShopPathsTest extends LoginFixture {
                 .start();
         Member first = till("first", "'north'").start(kitchen.address());
         Member second = till("second", "'north'").start(kitchen.address(), first.address());
-        Fixture.await(
+        Wait.until(
                 () -> kitchen.database.mesh().graph().others(),
                 others -> others.size() == 2
                         && others.stream().allMatch(other -> other.connections().size() == 2));

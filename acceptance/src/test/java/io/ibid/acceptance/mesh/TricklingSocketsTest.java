@@ -23,6 +23,7 @@ import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.testkit.Wait;
 import io.ibid.transports.DittoByteStream;
 import io.ibid.transports.DittoLinkProfile;
 import java.io.IOException;
@@ -40,13 +41,11 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** On every transport, a frame may take longer than the keepalive timeout. So may a TLS record of 16 KiB. The transports run side by side. */
 @Tag("slow")
 @Tag("alone")
-@Timeout(300)
 class TricklingSocketsTest {
     private static final String KEY = SharedKey.generatePem();
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
@@ -221,9 +220,7 @@ class TricklingSocketsTest {
     }
 
     private static void awaitAll(List<Pair> pairs, Predicate<Pair> condition) throws InterruptedException {
-        while (pairs.stream().filter(condition).count() < pairs.size()) {
-            Thread.sleep(40);
-        }
+        Wait.until(() -> pairs.stream().filter(condition).count() >= pairs.size());
     }
 
     private static int freePort() throws IOException {

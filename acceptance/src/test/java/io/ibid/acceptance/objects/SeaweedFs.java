@@ -5,6 +5,7 @@ import com.github.davidmoten.aws.lw.client.HttpMethod;
 import io.ibid.cluster.objects.store.S3Bucket;
 import io.ibid.cluster.objects.store.S3Store;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -12,7 +13,6 @@ import java.net.ServerSocket;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
@@ -29,7 +29,6 @@ public final class SeaweedFs implements AutoCloseable {
     static final String ACCESS_KEY = "tester";
     static final String SECRET_KEY = "a-secret-of-the-tests";
 
-    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     private static final int START_ATTEMPTS = 3;
 
     private final Process process;
@@ -121,22 +120,25 @@ public final class SeaweedFs implements AutoCloseable {
                 .retryMaxAttempts(1)
                 .readTimeout(30, TimeUnit.SECONDS)
                 .build();
-        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-        while (true) {
-            try (S3Store store = open("probe", SECRET_KEY)) {
-                s3.url(endpoint + "/" + BUCKET)
-                        .method(HttpMethod.PUT)
-                        .requestBody("")
-                        .response();
-                store.put("probe", new byte[64 << 10]);
-                return;
-            } catch (RuntimeException starting) {
-                if (!process.isAlive() || System.nanoTime() - deadline > 0) {
-                    throw starting;
-                }
-                Thread.sleep(200);
-            }
-        }
+        Wait.explained(() -> "waited for a writable bucket")
+                .everyMs(200)
+                .untilValue(
+                        () -> {
+                            try (S3Store store = open("probe", SECRET_KEY)) {
+                                s3.url(endpoint + "/" + BUCKET)
+                                        .method(HttpMethod.PUT)
+                                        .requestBody("")
+                                        .response();
+                                store.put("probe", new byte[64 << 10]);
+                                return "";
+                            } catch (RuntimeException starting) {
+                                if (!process.isAlive()) {
+                                    throw starting;
+                                }
+                                return starting.toString();
+                            }
+                        },
+                        String::isEmpty);
     }
 
     String endpoint() {

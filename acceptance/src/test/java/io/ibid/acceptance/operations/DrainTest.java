@@ -4,6 +4,7 @@ import static io.ibid.acceptance.operations.RunningServer.KEY;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -15,11 +16,9 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Timeout(60)
 class DrainTest {
     private static final String INSERT = "{\"statement\":\"INSERT INTO c DOCUMENTS ({'_id': 1})\"}";
     private static final Duration LONG = Duration.ofMinutes(5);
@@ -65,9 +64,7 @@ class DrainTest {
             assertThat(readiness(server)).isEqualTo("200 {\"status\":\"ready\"}");
 
             Thread drain = Thread.ofPlatform().start(() -> server.server.drain(LONG, LONG));
-            while (readiness(server).startsWith("200")) {
-                Thread.sleep(10);
-            }
+            Wait.until(() -> !readiness(server).startsWith("200"));
             assertThat(readiness(server)).isEqualTo("503 {\"status\":\"draining\"}");
             assertThat(server.execute(KEY, "SELECT * FROM c").statusCode()).isEqualTo(200);
             drain.interrupt();

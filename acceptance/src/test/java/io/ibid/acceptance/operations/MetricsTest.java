@@ -8,6 +8,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Wait;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,14 +37,11 @@ class MetricsTest {
     }
 
     /** A request is counted after its response, and sync a moment after it has happened. */
-    private String awaitSamples(String... samples) throws Exception {
-        String text = server.get("/metrics", KEY).body();
-        for (int i = 0; i < 600 && !text.lines().toList().containsAll(List.of(samples)); i++) {
-            Thread.sleep(50);
-            text = server.get("/metrics", KEY).body();
-        }
-        assertThat(text.lines()).contains(samples);
-        return text;
+    private String awaitSamples(String... samples) {
+        return Wait.explained(() -> "waited for " + List.of(samples))
+                .untilValue(
+                        () -> server.get("/metrics", KEY).body(),
+                        text -> text.lines().toList().containsAll(List.of(samples)));
     }
 
     @Test

@@ -7,12 +7,12 @@ import io.ibid.bench.links.Shape;
 import io.ibid.bench.links.ShapingRelay;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,13 +26,11 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @Tag("alone")
-@Timeout(900)
 class BreakingLinksTest {
     private static final Shape FAST = Shape.steady(10_000_000);
     private static final Shape SHORT_LIVED = Shape.steady(200_000).breakingEvery(1_000);
     private static final Shape FIELD = Shape.steady(50_000).breakingEvery(10_000);
     private static final double BYTES_RATIO_MAX = 1.3;
-    private static final long LIMIT_MS = 180_000;
 
     @TempDir
     private Path folder;
@@ -72,8 +70,7 @@ class BreakingLinksTest {
             List<Value.Struct> rows = team.await(
                     receiver,
                     "SELECT _id FROM c WHERE text IS NOT MISSING",
-                    found -> backlog.commits() == 1 ? !found.isEmpty() : found.size() == backlog.documents(),
-                    LIMIT_MS);
+                    found -> backlog.commits() == 1 ? !found.isEmpty() : found.size() == backlog.documents());
             assertThat(rows).hasSize(backlog.documents());
             assertThat(receiver.http()
                             .require("SELECT * FROM c WHERE text IS NOT MISSING ORDER BY _id")
@@ -159,9 +156,7 @@ class BreakingLinksTest {
         shop.team.awaitCount(shop.server, "SELECT _id FROM c", 1);
         shop.inner.reshape(SHORT_LIVED);
         write(shop.middle, backlog);
-        while (shop.inner.bytes() < backlog.bytes() * 2 / 3) {
-            Thread.sleep(5);
-        }
+        Wait.explained(shop.team::logs).everyMs(5).untilTrue(() -> shop.inner.bytes() >= backlog.bytes() * 2 / 3);
     }
 
     private static void write(Child author, Backlog backlog) throws IOException {

@@ -1,11 +1,12 @@
 package io.ibid.acceptance.processes;
 
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,23 +116,27 @@ final class Chain implements AutoCloseable {
     }
 
     /** Waits until all three show the same documents of a collection, and gives them. */
-    Contents awaitAgreement(String collection, long limitMs) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
-        while (true) {
-            List<Contents> all = new ArrayList<>();
-            for (Role role : Role.values()) {
-                all.add(Contents.of(endpoint(role), collection));
-            }
-            if (all.get(0).isSameAs(all.get(1)) && all.get(1).isSameAs(all.get(2))) {
-                return all.getFirst();
-            }
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError("no agreement on " + collection + " within " + limitMs
-                        + " ms. Server and middle: " + all.get(0).difference(all.get(1))
-                        + ". Middle and end: " + all.get(1).difference(all.get(2)) + "\n" + logs());
-            }
-            Thread.sleep(50);
+    Contents awaitAgreement(String collection) throws IOException, InterruptedException {
+        Callable<String> differences = () -> {
+            List<Contents> all = contents(collection);
+            return "no agreement on " + collection + ". Server and middle: "
+                    + all.get(0).difference(all.get(1)) + ". Middle and end: "
+                    + all.get(1).difference(all.get(2)) + "\n" + logs();
+        };
+        return Wait.explained(differences)
+                .everyMs(50)
+                .untilValue(
+                        () -> contents(collection),
+                        all -> all.get(0).isSameAs(all.get(1)) && all.get(1).isSameAs(all.get(2)))
+                .getFirst();
+    }
+
+    private List<Contents> contents(String collection) throws IOException, InterruptedException {
+        List<Contents> all = new ArrayList<>();
+        for (Role role : Role.values()) {
+            all.add(Contents.of(endpoint(role), collection));
         }
+        return all;
     }
 
     /** What all processes said. */

@@ -2,6 +2,7 @@ package io.ibid.acceptance.processes;
 
 import io.ibid.acceptance.Launched;
 import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -142,9 +143,9 @@ public final class Child implements AutoCloseable {
         }
     }
 
-    /** Runs a command to its end, which comes within a minute. */
+    /** Runs a command to its end. */
     public static Ended run(Path folder, String... arguments) throws IOException, InterruptedException {
-        return run(folder, Duration.ofMinutes(1), arguments);
+        return run(folder, Wait.LIMIT, arguments);
     }
 
     /** Runs a command to its end. */
@@ -204,14 +205,8 @@ public final class Child implements AutoCloseable {
     }
 
     /** Waits until it has said this. */
-    void awaitLog(String text) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!log().contains(text)) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError(name + " does not say " + text + ", but: " + log());
-            }
-            Thread.sleep(10);
-        }
+    void awaitLog(String text) {
+        Wait.explained(() -> name + " does not say " + text + ", but: " + log()).untilTrue(() -> log().contains(text));
     }
 
     /** Stops the process in its tracks, at whatever it is doing. What it has sent is still delivered. */

@@ -6,6 +6,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.SplittableRandom;
@@ -67,15 +68,12 @@ class DamageTest {
         }
     }
 
-    private static String lastError(Child child) throws Exception {
-        String peers = "";
-        for (int i = 0; i < 500 && !peers.contains("cannot"); i++) {
-            Thread.sleep(10);
-            peers = child.http()
-                    .require("SELECT last_error FROM system:sync_peers")
-                    .body();
-        }
-        return peers;
+    private static String lastError(Child child) {
+        return Wait.until(
+                () -> child.http()
+                        .require("SELECT last_error FROM system:sync_peers")
+                        .body(),
+                peers -> peers.contains("cannot"));
     }
 
     /** The storage stops all writes when it comes upon the damage while it rewrites its files. */
@@ -87,11 +85,8 @@ class DamageTest {
         }
     }
 
-    private static void awaitThings(Child child) throws Exception {
-        for (int i = 0; i < 1000 && things(child) < DOCUMENTS; i++) {
-            Thread.sleep(10);
-        }
-        assertThat(things(child)).as(child.log()).isGreaterThanOrEqualTo(DOCUMENTS);
+    private static void awaitThings(Child child) {
+        Wait.explained(child::log).untilValue(() -> things(child), count -> count >= DOCUMENTS);
     }
 
     private static int things(Child child) throws Exception {

@@ -2,6 +2,7 @@ package io.ibid.acceptance.processes;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -10,7 +11,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 
 /** The HTTP side of a process. Any thread. */
@@ -86,7 +86,7 @@ final class Endpoint {
         return HttpRequest.newBuilder(base.resolve("/api/v5/store/execute"))
                 .header("Authorization", "Bearer " + Child.API_KEY)
                 .header("Content-Type", "application/json")
-                .timeout(Duration.ofSeconds(60));
+                .timeout(Wait.LIMIT);
     }
 
     private Reply send(HttpRequest request) throws IOException {

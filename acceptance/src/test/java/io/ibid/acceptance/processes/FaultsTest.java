@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.acceptance.processes.Chain.Role;
 import io.ibid.core.value.Value;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,14 +14,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Links, disks and clocks fail while everybody writes: what was acknowledged stays, and all agree afterwards. */
-@Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class FaultsTest {
     private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
@@ -76,14 +74,14 @@ class FaultsTest {
         WrongClock clock = new WrongClock(folder);
         whileAllWrite(new Chain(folder, List.of(THINGS, TURNS), clock), chain -> {
             chain.endpoint(Role.MIDDLE).require("INSERT INTO turns DOCUMENTS ({'_id': 'turn', 'n': 0})");
-            chain.awaitAgreement(TURNS, 60_000);
+            chain.awaitAgreement(TURNS);
             int turn = 0;
             for (int daysAhead : new int[] {1, 0, 2}) {
                 clock.jumpTo(Duration.ofDays(daysAhead));
                 for (Role author : List.of(Role.MIDDLE, Role.END)) {
                     turn++;
                     chain.endpoint(author).require("UPDATE turns SET n = " + turn + " WHERE _id = 'turn'");
-                    assertThat(chain.awaitAgreement(TURNS, 60_000).counter())
+                    assertThat(chain.awaitAgreement(TURNS).counter())
                             .as("what all see after the turn of %s, %s days ahead", author, daysAhead)
                             .isEqualTo(turn);
                 }
@@ -130,7 +128,7 @@ class FaultsTest {
                     thread.join();
                 }
             }
-            Contents agreed = chain.awaitAgreement(THINGS, 30_000);
+            Contents agreed = chain.awaitAgreement(THINGS);
             for (Writer writer : writers) {
                 assertThat(writer.losses(agreed)).as(writer + ", seed " + SEED).isEmpty();
                 assertThat(writer.acknowledged()).as(writer.toString()).isPositive();
@@ -185,7 +183,7 @@ class FaultsTest {
                 team.awaitCount(again, "SELECT _id FROM " + THINGS, acknowledged.size() + 30);
                 assertThat(ids(again)).containsAll(acknowledged);
                 team.awaitCount(server, "SELECT _id FROM " + THINGS, acknowledged.size() + 30);
-                assertThat(again.terminate(Duration.ofSeconds(20))).isZero();
+                assertThat(again.terminate(Wait.LIMIT)).isZero();
             }
         }
     }

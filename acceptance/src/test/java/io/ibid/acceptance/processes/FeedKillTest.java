@@ -9,6 +9,7 @@ import io.ibid.cluster.KafkaSettings;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.testbed.KafkaJars;
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -41,7 +42,6 @@ class FeedKillTest {
 
     @Test
     @Tag("slow")
-    @Timeout(300)
     void both_feeds_have_every_value_of_every_document_in_order() throws Exception {
         run(1);
     }
@@ -83,9 +83,8 @@ class FeedKillTest {
                     .require("SELECT * FROM counters")
                     .items()
                     .forEach(document -> stored.put(document.get("_id"), document));
-            while (feeds(server).split("\"lagEvents\":0,").length < 3) {
-                Thread.sleep(50);
-            }
+            Child last = server;
+            Wait.until(() -> feeds(last).split("\"lagEvents\":0,").length >= 3);
 
             Replay ofWebhook = new Replay();
             posted.forEach(ofWebhook::apply);

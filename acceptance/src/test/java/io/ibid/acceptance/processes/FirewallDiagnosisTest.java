@@ -1,30 +1,24 @@
 package io.ibid.acceptance.processes;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.processes.VirtualNetwork.Host;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two peers with {@code --lan} on a bridge, one of them behind a firewall that is opened step by step. */
 @Tag("long")
-@Timeout(600)
 class FirewallDiagnosisTest {
     private static final String DROP_MULTICAST_OUT = "add rule inet wall out udp dport 5353 drop;";
     private static final String DROP_MULTICAST_IN = "add rule inet wall in udp dport 5353 drop;";
     private static final String DROP_TCP = "add rule inet wall in iifname eth0 meta l4proto tcp drop;";
-
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final String nft = Programs.require("nft").toString();
 
@@ -68,17 +62,11 @@ class FirewallDiagnosisTest {
                         + " add chain inet wall out { type filter hook output priority 0; };" + rules);
     }
 
-    private static void awaitCauses(Node node, String... causes) throws Exception {
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        while (true) {
-            List<Value.Struct> findings = node.execute("SELECT * FROM system:sync_diagnosis");
-            if (Fixture.texts(findings, "cause").equals(List.of(causes))) {
-                return;
-            }
-            assertThat(deadlineNs - System.nanoTime())
-                    .as("the time left, with %s", findings)
-                    .isPositive();
-            Thread.sleep(500);
-        }
+    private static void awaitCauses(Node node, String... causes) {
+        Wait.explained(() -> "waited for " + List.of(causes))
+                .everyMs(500)
+                .untilValue(
+                        () -> node.execute("SELECT * FROM system:sync_diagnosis"),
+                        findings -> Fixture.texts(findings, "cause").equals(List.of(causes)));
     }
 }

@@ -47,7 +47,7 @@ class ImportOverHopsTest {
             assertThat(importing.join().out()).startsWith("imported 5,000 documents");
             // What came in between was seen as well, else nothing was tested.
             assertThat(counts).hasSizeGreaterThan(2);
-            assertThat(chain.awaitAgreement("imported", 10_000).size()).isEqualTo(DOCUMENTS);
+            assertThat(chain.awaitAgreement("imported").size()).isEqualTo(DOCUMENTS);
         }
     }
 

@@ -52,8 +52,7 @@ class KillTest {
             }
             for (int round = 0; round < ROUNDS; round++) {
                 // What was whole after its round stays so through all later kills.
-                assertThat(chain.awaitAgreement(collections.get(round), 10_000).size())
-                        .isEqualTo(totals.documents.get(round));
+                assertThat(chain.awaitAgreement(collections.get(round)).size()).isEqualTo(totals.documents.get(round));
             }
         }
         reporter.publishEntry("kill -9", totals.toString());
@@ -129,7 +128,7 @@ class KillTest {
         chain.cables().forEach(cable -> cable.delay(0));
         chain.cables().forEach(SlowCable::release);
         chain.cables().forEach(SlowCable::reconnect);
-        Contents agreed = chain.awaitAgreement(collection, 30_000);
+        Contents agreed = chain.awaitAgreement(collection);
         assertThat(losses(agreed, writers)).as("what all lost, " + name).isEmpty();
         totals.add(writers, strike, agreed);
     }

@@ -7,10 +7,10 @@ import io.ibid.acceptance.processes.VirtualNetwork.Cable;
 import io.ibid.acceptance.processes.VirtualNetwork.Host;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -18,12 +18,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Processes on a virtual network are given {@code --lan} and a credential, and no address. */
 @Tag("slow")
-@Timeout(600)
 final class LanTest {
     private static final Path SHOPS = Path.of("../examples/shops").toAbsolutePath();
 
@@ -185,7 +183,7 @@ final class LanTest {
             uplink.unplug();
         }
         for (Node device : devices) {
-            assertThat(device.process().terminate(Duration.ofSeconds(30))).isZero();
+            assertThat(device.process().terminate(Wait.LIMIT)).isZero();
         }
         for (Node device : devices) {
             device.restart();

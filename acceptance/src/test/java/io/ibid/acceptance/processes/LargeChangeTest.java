@@ -7,9 +7,9 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -20,7 +20,6 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Statements that write more than one batch, and more than fits into memory, in a server with a heap of 256 MiB. */
@@ -87,7 +86,6 @@ class LargeChangeTest {
     @Test
     @Tag("long")
     @Tag("alone") // a request has 30 seconds
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void a_delete_without_limit_of_a_million_documents_works_in_256_mib(TestReporter reporter) throws Exception {
         try (Child server = serve(Map.of())) {
             insert(server.http(), DELETED, () -> "some text that makes the document a little longer than its id");
@@ -105,7 +103,7 @@ class LargeChangeTest {
                             .get("n"))
                     .isEqualTo(Value.of(1));
             reporter.publishEntry("DELETE of " + DELETED + " documents", tookMs + " ms");
-            assertThat(server.terminate(Duration.ofSeconds(30))).isZero();
+            assertThat(server.terminate(Wait.LIMIT)).isZero();
         }
         check();
     }
@@ -114,7 +112,6 @@ class LargeChangeTest {
     @Test
     @Tag("long")
     @Tag("alone") // a request has 30 seconds
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void a_download_larger_than_memory_during_which_everything_changes_arrives_in_256_mib() throws Exception {
         try (Pair pair = new Pair(folder)) {
             Endpoint server = pair.server().http();
@@ -122,9 +119,7 @@ class LargeChangeTest {
             insert(server, DOWNLOADED, LargeChangeTest::noise);
             peer.require("ALTER SYSTEM SET initial_sync = 'STRICT'");
             peer.require("INSERT INTO system:sync_subscriptions DOCUMENTS ({'query': 'SELECT * FROM c'})");
-            while (pair.cable().bytes() < MOST_OF_THE_DOWNLOAD_BYTES) {
-                Thread.sleep(1);
-            }
+            Wait.explained(pair::logs).everyMs(1).untilTrue(() -> pair.cable().bytes() >= MOST_OF_THE_DOWNLOAD_BYTES);
             pair.cable().cut();
             server.require(UPDATE);
             assertThat(peer.require("SELECT _id FROM c LIMIT 1").items()).isEmpty();
@@ -146,7 +141,6 @@ class LargeChangeTest {
     }
 
     @Test
-    @Timeout(value = 15, unit = TimeUnit.MINUTES)
     void kill_9_within_a_change_in_parts_leaves_all_of_it_or_nothing() throws Exception {
         Map<String, String> small = Map.of("DITTO_UNIT_BYTES_MAX", "1048576");
         try (Child server = serve(small)) {
@@ -183,9 +177,9 @@ class LargeChangeTest {
         Path data = folder.resolve("data");
         long enough = StoreFiles.logBytes(data) + ((long) mib << 20);
         Thread update = Thread.startVirtualThread(() -> tryUpdate(server.http()));
-        while (update.isAlive() && StoreFiles.logBytes(data) < enough) {
-            Thread.sleep(1);
-        }
+        Wait.explained(server::log)
+                .everyMs(1)
+                .untilTrue(() -> !update.isAlive() || StoreFiles.logBytes(data) >= enough);
         server.kill();
         update.join();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -14,7 +15,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -153,14 +153,10 @@ class NginxTest {
         }
     }
 
-    private void await(String command, String expected) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        for (String output = sh(command); !output.contains(expected); output = sh(command)) {
-            assertThat(deadline - System.nanoTime())
-                    .as("%s gives %s; nginx says %s", command, output, Files.readString(folder.resolve("nginx.log")))
-                    .isPositive();
-            Thread.sleep(200);
-        }
+    private void await(String command, String expected) {
+        Wait.explained(() -> "from " + command + "; nginx says " + Files.readString(folder.resolve("nginx.log")))
+                .everyMs(200)
+                .untilValue(() -> sh(command), output -> output.contains(expected));
     }
 
     private Process shell(String command) throws IOException {

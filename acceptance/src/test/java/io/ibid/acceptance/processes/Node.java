@@ -3,16 +3,16 @@ package io.ibid.acceptance.processes;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
 /** A peer or server on a host of a {@link VirtualNetwork}. The test reaches its HTTP port by curl, on that host. */
 final class Node implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(90);
+
     private static final long POLL_MS = 200;
 
     private final String curl = Programs.require("curl").toString();
@@ -86,15 +86,11 @@ final class Node implements AutoCloseable {
         await(count + " orders", () -> orders() == count);
     }
 
-    void await(String what, Callable<Boolean> condition) throws Exception {
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.call()) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError(name + " waited in vain for " + what + "; it has " + orders() + " orders and "
-                        + execute("SELECT * FROM system:transports_info") + ", and it logged: " + child.log());
-            }
-            Thread.sleep(POLL_MS);
-        }
+    void await(String what, Callable<Boolean> condition) {
+        Wait.explained(() -> name + " waited for " + what + "; it has " + orders() + " orders and "
+                        + execute("SELECT * FROM system:transports_info") + ", and it logged: " + child.log())
+                .everyMs(POLL_MS)
+                .untilTrue(condition);
     }
 
     @Override

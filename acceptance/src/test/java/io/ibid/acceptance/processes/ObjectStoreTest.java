@@ -13,35 +13,32 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Joining, checkpoints, attachments and backups, with servers as processes. */
-@Timeout(600)
 @Tag("slow")
 class ObjectStoreTest {
     private static final String NOTES = "SELECT * FROM notes";
     private static final String NOTE = "INSERT INTO notes DOCUMENTS ({'text': 'hello'})";
-    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final List<ClusterKey> keys = new ArrayList<>();
 
@@ -73,7 +70,7 @@ class ObjectStoreTest {
             }
 
             String[] cluster = with(newCluster(), s3.serveOptions());
-            team.server("first", cluster).terminate(LIMIT);
+            team.server("first", cluster).terminate(Wait.LIMIT);
             Child second = team.server("second", cluster);
 
             assertDownload(second, attachment, 1);
@@ -177,13 +174,13 @@ class ObjectStoreTest {
     }
 
     private void run(String... arguments) throws Exception {
-        Child.Ended ended = Child.run(folder, LIMIT, arguments);
+        Child.Ended ended = Child.run(folder, arguments);
         assertThat(ended.code()).as(ended.err()).isZero();
     }
 
     private String refusal(Path data, String[] options) throws Exception {
         String[] serve = {"serve", "--data=" + data, "--http=127.0.0.1:0", "--peer=127.0.0.1:0"};
-        Child.Ended ended = Child.run(folder, LIMIT, with(serve, List.of(options)));
+        Child.Ended ended = Child.run(folder, with(serve, List.of(options)));
         assertThat(ended.code()).as(ended.err()).isEqualTo(1);
         return ended.err();
     }
@@ -194,21 +191,19 @@ class ObjectStoreTest {
 
     /** Returns the number of notes that it wrote. */
     private int writeUntilTrimmed(Child server) throws Exception {
-        Instant deadline = Instant.now().plus(LIMIT);
         TopicPartition log = new TopicPartition(
                 Files.readAllLines(folder.resolve("first-data/demo/ibid_cluster"))
                         .get(1),
                 0);
         try (Admin admin = Admin.create(KafkaSettings.of(TestKafka.bootstrap()).admin("test"))) {
-            for (int notes = 1; ; notes++) {
+            AtomicInteger notes = new AtomicInteger();
+            Wait.explained(server::log).everyMs(200).untilTrue(() -> {
                 note(server);
+                notes.incrementAndGet();
                 var start = admin.listOffsets(Map.of(log, OffsetSpec.earliest()));
-                if (start.partitionResult(log).get().offset() > 0) {
-                    return notes;
-                }
-                assertThat(Instant.now()).as(server.log()).isBefore(deadline);
-                Thread.sleep(200);
-            }
+                return start.partitionResult(log).get().offset() > 0;
+            });
+            return notes.get();
         }
     }
 
@@ -229,19 +224,14 @@ class ObjectStoreTest {
     }
 
     /** Outlasts a failover, and the time until a server has fetched the content from a device. */
-    private static void assertDownload(Child from, String id, int number) throws Exception {
-        Instant deadline = Instant.now().plus(LIMIT);
-        while (true) {
-            var response = Endpoint.client().send(request(from, id).build(), HttpResponse.BodyHandlers.ofByteArray());
-            if (response.statusCode() == 200) {
-                assertThat(response.body()).isEqualTo(content(number));
-                return;
-            }
-            assertThat(Instant.now())
-                    .as("status %d; %s", response.statusCode(), from.log())
-                    .isBefore(deadline);
-            Thread.sleep(100);
-        }
+    private static void assertDownload(Child from, String id, int number) {
+        HttpResponse<byte[]> download = Wait.explained(from::log)
+                .everyMs(100)
+                .untilValue(
+                        () -> Endpoint.client()
+                                .send(request(from, id).build(), HttpResponse.BodyHandlers.ofByteArray()),
+                        response -> response.statusCode() == 200);
+        assertThat(download.body()).isEqualTo(content(number));
     }
 
     private static HttpRequest.Builder request(Child at, String attachment) {

@@ -1,12 +1,11 @@
 package io.ibid.acceptance.processes;
 
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 
 /** A server and a small peer as processes, with a cable between them; the peer wants the collection {@code things}. */
 final class Pair implements AutoCloseable {
-    private static final long LIMIT_MS = 60_000;
 
     private final SlowCable cable = new SlowCable("peer-server");
     private final Path folder;
@@ -87,14 +86,9 @@ final class Pair implements AutoCloseable {
     }
 
     /** Waits until a query finds something. */
-    void await(Endpoint endpoint, String query) throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LIMIT_MS);
-        while (endpoint.require(query).items().isEmpty()) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError(query + " finds nothing within " + LIMIT_MS + " ms\n" + logs());
-            }
-            Thread.sleep(10);
-        }
+    void await(Endpoint endpoint, String query) {
+        Wait.explained(() -> query + " finds nothing\n" + logs())
+                .untilTrue(() -> !endpoint.require(query).items().isEmpty());
     }
 
     String logs() throws IOException {

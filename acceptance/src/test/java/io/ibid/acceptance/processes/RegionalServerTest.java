@@ -4,19 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Wait;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An upstream server, a regional server and its devices, as processes. */
-@Timeout(300)
 @Tag("slow")
 class RegionalServerTest {
     private static final String ORDERS = "SELECT * FROM orders";
@@ -102,12 +99,9 @@ class RegionalServerTest {
                         "INSERT INTO COLLECTION orders (photo ATTACHMENT) DOCUMENTS ({'region': 'north', 'photo': {'id': '"
                                 + id + "', 'len': " + content.length + ", 'metadata': {}}})");
 
-        Instant deadline = Instant.now().plus(Duration.ofSeconds(60));
-        HttpResponse<byte[]> response;
-        do {
-            Thread.sleep(50);
-            response = Endpoint.client().send(request(to, id).build(), HttpResponse.BodyHandlers.ofByteArray());
-        } while (response.statusCode() == 404 && Instant.now().isBefore(deadline));
+        HttpResponse<byte[]> response = Wait.until(
+                () -> Endpoint.client().send(request(to, id).build(), HttpResponse.BodyHandlers.ofByteArray()),
+                download -> download.statusCode() != 404);
         assertThat(response.statusCode()).as("attachment %d", number).isEqualTo(200);
         assertThat(response.body()).isEqualTo(content);
     }

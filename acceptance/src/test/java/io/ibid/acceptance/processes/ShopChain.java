@@ -6,13 +6,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.ibid.acceptance.Launched;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,8 +21,6 @@ import java.util.concurrent.Callable;
 
 /** A server with TLS and a login webhook, and devices on one LAN. Each is a process of its own. Confined to one thread. */
 final class ShopChain implements AutoCloseable {
-    /** Only a standstill takes that long, even on a busy machine. */
-    static final Duration PATIENCE = Duration.ofSeconds(90);
 
     private static final long POLL_MS = 250;
 
@@ -204,15 +202,12 @@ final class ShopChain implements AutoCloseable {
     }
 
     /** Waits until nothing is listed any more. A failure shows the list, and prints the state of each device. */
-    void awaitNone(String what, Callable<? extends List<?>> obstacles) throws Exception {
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        for (List<?> left = obstacles.call(); !left.isEmpty(); left = obstacles.call()) {
-            if (System.nanoTime() - deadlineNs > 0) {
-                printState();
-                throw new AssertionError("Waited in vain until " + what + ": " + left);
-            }
-            Thread.sleep(POLL_MS);
-        }
+    void awaitNone(String what, Callable<? extends List<?>> obstacles) {
+        Callable<String> state = () -> {
+            printState();
+            return "waited until " + what;
+        };
+        Wait.explained(state).everyMs(POLL_MS).untilValue(obstacles, List::isEmpty);
     }
 
     private void printState() throws IOException {

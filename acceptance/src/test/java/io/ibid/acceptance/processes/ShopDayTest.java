@@ -10,6 +10,7 @@ import io.ibid.acceptance.processes.ShopModel.Photo;
 import io.ibid.acceptance.processes.ShopModel.Write;
 import io.ibid.acceptance.processes.ShopStaff.Rights;
 import io.ibid.bench.links.Shape;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -563,7 +564,7 @@ final class ShopDayTest {
             chain.awaitNone(device + " has delivered all", () -> device.select("SELECT * FROM system:undelivered"));
         }
         for (ShopDevice device : chain.devices()) {
-            device.process().terminate(ShopChain.PATIENCE);
+            device.process().terminate(Wait.LIMIT);
             chain.run(
                     "check",
                     "--database",
@@ -571,7 +572,7 @@ final class ShopDayTest {
                     "--data",
                     device.data().toString());
         }
-        assertThat(chain.server().terminate(ShopChain.PATIENCE)).isZero();
+        assertThat(chain.server().terminate(Wait.LIMIT)).isZero();
         chain.run(
                 "check",
                 "--database",

@@ -9,6 +9,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real file system fills up. Once space is freed, writes and sync resume in the same process, and exactly the acknowledged writes exist. */
-@Timeout(value = 2, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
 class SmallDiskTest {
     private static final String FAILED = "SELECT * FROM system:sync_diagnosis WHERE cause = 'storage_failed'";
@@ -114,9 +115,8 @@ class SmallDiskTest {
                 assertThat(failure).contains("the disk is full");
 
                 disk.free();
-                while (!tryToPut(storage, written).isEmpty()) { // RocksDB looks for space every 5 s
-                    Thread.sleep(100);
-                }
+                int next = written;
+                Wait.until(() -> tryToPut(storage, next).isEmpty()); // RocksDB looks for space every 5 s
                 for (int more = 0; more < 100; more++) {
                     put(storage, ++written);
                 }

@@ -12,11 +12,9 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a peer tells of its remote peers, while these come, fall behind and vanish. */
-@Timeout(300)
 @Tag("slow")
 class StatusTest {
     private static final String INFO = "SELECT * FROM system:data_sync_info";

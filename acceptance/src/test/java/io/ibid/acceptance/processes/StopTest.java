@@ -7,6 +7,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** SIGTERM, as service managers, terminals and containers send it. */
 @Tag("slow")
+@Tag("alone") // a process has five seconds to stop
 class StopTest {
     private static final int WRITERS = 3;
     private static final int ACKNOWLEDGED_MIN = 10;
@@ -43,11 +45,7 @@ class StopTest {
         List<Thread> threads = writers.stream()
                 .map(writer -> Thread.ofPlatform().start(writer))
                 .toList();
-        for (int i = 0;
-                i < 1000 && writers.stream().anyMatch(writer -> writer.acknowledged() <= ACKNOWLEDGED_MIN);
-                i++) {
-            Thread.sleep(10);
-        }
+        Wait.until(() -> writers.stream().allMatch(writer -> writer.acknowledged() > ACKNOWLEDGED_MIN));
         // SIGKILL would give 137, a process that does not treat SIGTERM 143.
         assertThat(child.terminate(LIMIT)).as(child.log()).isZero();
         for (Thread thread : threads) {

@@ -3,17 +3,15 @@ package io.ibid.acceptance.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a running peer asks for is changed from outside, and only what it asks for comes. */
-@Timeout(300)
 @Tag("slow")
 class SubscriptionsTest {
     private static final int ORDERS = 400;
@@ -53,7 +51,7 @@ class SubscriptionsTest {
                     .as("nobody asked for it")
                     .isEmpty();
 
-            assertThat(peer.terminate(Duration.ofSeconds(20))).isZero();
+            assertThat(peer.terminate(Wait.LIMIT)).isZero();
             peer = team.peer("peer", "--connect", server.peerAddress());
             team.awaitCount(peer, "SELECT _id FROM orders", ORDERS);
             team.command(peer, "subscriptions", "add", "SELECT * FROM orders");

@@ -2,18 +2,19 @@ package io.ibid.acceptance.processes;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 
 /** Servers and peers as processes of their own, each with a folder that outlives it. Confined to one thread. */
 final class Team implements AutoCloseable {
-    private static final long LIMIT_MS = 60_000;
 
     private final Path folder;
     private final Path disk;
@@ -84,27 +85,15 @@ final class Team implements AutoCloseable {
     /** Waits until the rows of a query are as wanted, and gives them. */
     List<Value.Struct> await(Child member, String query, Predicate<List<Value.Struct>> wanted)
             throws IOException, InterruptedException {
-        return await(member, query, wanted, LIMIT_MS);
+        return await(member, query, wanted, Wait.LIMIT_MS);
     }
 
-    List<Value.Struct> await(Child member, String query, Predicate<List<Value.Struct>> wanted, long limitMs)
-            throws IOException, InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
-        while (true) {
-            List<Value.Struct> rows = member.http().require(query).items();
-            if (wanted.test(rows)) {
-                return rows;
-            }
-            if (System.nanoTime() - deadlineNs > 0) {
-                throw new AssertionError(query + " at " + member.name() + " is not as wanted within " + limitMs
-                        + " ms, but " + shown(rows) + "\n" + logs());
-            }
-            Thread.sleep(20);
-        }
-    }
-
-    private static List<String> shown(List<Value.Struct> rows) {
-        return rows.stream().limit(5).map(Json::write).toList();
+    /** Likewise, for a test whose subject is the time. */
+    List<Value.Struct> await(Child member, String query, Predicate<List<Value.Struct>> wanted, long limitMs) {
+        Callable<List<Value.Struct>> rows = () -> member.http().require(query).items();
+        return Wait.explained(() -> query + " at " + member.name() + "\n" + logs())
+                .atMost(Duration.ofMillis(limitMs))
+                .untilValue(rows, wanted);
     }
 
     /** Waits until a query finds so many rows. */

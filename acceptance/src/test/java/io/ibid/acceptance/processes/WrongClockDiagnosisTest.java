@@ -9,10 +9,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(300)
 @Tag("long")
 class WrongClockDiagnosisTest {
     private static final String CLOCK_FINDINGS = "SELECT * FROM system:sync_diagnosis WHERE cause = 'wrong_clock'";

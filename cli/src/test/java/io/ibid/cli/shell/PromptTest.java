@@ -3,13 +3,13 @@ package io.ibid.cli.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.cli.client.LocalStatementClient;
-import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -44,15 +44,12 @@ class PromptTest {
     /** Waits until a statement with this text runs. */
     private void awaitRunning(String text) throws InterruptedException {
         String query = "SELECT text FROM system:active_requests";
-        boolean runs = false;
-        while (!runs) {
-            Thread.sleep(20);
+        Wait.until(() -> {
             try (Execution execution = database.execute(query, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
-                for (ResultRow row = execution.next(); row != null; row = execution.next()) {
-                    runs |= Json.write(row.value()).contains(text);
-                }
+                return execution.rest().stream()
+                        .anyMatch(row -> Json.write(row.value()).contains(text));
             }
-        }
+        });
     }
 
     @AfterEach

@@ -2,6 +2,7 @@ package io.ibid.cli.shell;
 
 import io.ibid.cli.client.StatementClient;
 import io.ibid.cli.results.OutputFormat;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -9,7 +10,6 @@ import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.jline.builtins.ScreenTerminal;
 import org.jline.terminal.Size;
 import org.jline.terminal.Terminal;
@@ -21,7 +21,6 @@ import org.jspecify.annotations.Nullable;
 /** Sits at a terminal that only exists here, types into the shell, and reads what its screen shows. */
 final class Typist implements AutoCloseable {
     private static final int ROWS = 40;
-    private static final long PATIENCE_S = 20;
 
     private final ScreenTerminal screen;
     private final Terminal terminal;
@@ -88,13 +87,10 @@ final class Typist implements AutoCloseable {
     }
 
     private Typist await(String text, int before) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_S);
-        while (count(text) <= before) {
-            boolean isOver = System.nanoTime() - deadlineNs > 0 || !shell.isAlive();
-            if (isOver && count(text) <= before) {
-                throw new AssertionError("never saw \"" + text + "\" but\n" + shown(), failure);
-            }
-            Thread.sleep(5);
+        Wait.explained(() -> "waited for \"" + text + "\" in\n" + shown())
+                .untilTrue(() -> count(text) > before || !shell.isAlive());
+        if (count(text) <= before) {
+            throw new AssertionError("never saw \"" + text + "\" but\n" + shown(), failure);
         }
         return this;
     }
@@ -118,7 +114,7 @@ final class Typist implements AutoCloseable {
 
     /** Waits until the shell has ended. */
     void awaitEnd() throws InterruptedException {
-        shell.join(TimeUnit.SECONDS.toMillis(PATIENCE_S));
+        shell.join(Wait.LIMIT_MS);
         if (shell.isAlive() || failure != null) {
             throw new AssertionError("the shell does not end; it shows " + shown(), failure);
         }

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.testbed.LocalKafka;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,11 +15,9 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
-@Timeout(600)
 class TopicsTest {
     @Test
     void on_three_brokers_new_topics_are_safe_and_unsafe_ones_are_refused(@TempDir Path folder) throws Exception {
@@ -38,13 +36,11 @@ class TopicsTest {
             assertThatThrownBy(() -> topics.requireSafe("absent")).hasMessageContaining("absent is missing");
 
             brokers.brokers().getLast().kill();
-            while (admin.describeCluster().nodes().get().size() == 3) {
-                Thread.sleep(100);
-            }
+            Wait.until(() -> admin.describeCluster().nodes().get().size() != 3);
             String topic = topics.createFor("shop");
 
             assertThat(topics.requireSafe(topic)).isEmpty();
-            assertThat(topics.endOffset(topic, Duration.ofSeconds(60))).isZero();
+            assertThat(topics.endOffset(topic, Wait.LIMIT)).isZero();
             assertThat(admin.describeTopics(List.of(topic))
                             .allTopicNames()
                             .get()

@@ -1,7 +1,6 @@
 package io.ibid.cluster.node;
 
 import static io.ibid.cluster.node.TestCluster.OPERATOR_KEY;
-import static io.ibid.cluster.node.TestCluster.await;
 import static io.ibid.cluster.node.TestCluster.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -17,6 +16,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -29,12 +29,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whole servers in one JVM, on a real broker. */
 @Tag("slow")
-@Timeout(300)
 class ClusterNodeTest {
     @TempDir
     Path root;
@@ -61,30 +59,30 @@ class ClusterNodeTest {
         a.put("shop", "first");
 
         Node b = cluster.start("b");
-        await(b::loads, List.of(1, 1)::equals);
+        Wait.until(b::loads, List.of(1, 1)::equals);
         b.put("demo", "second");
         b.put("shop", "second");
         Value.Struct status =
-                await(() -> a.json("GET", "/api/v5/cluster?hashes=true", ""), ClusterNodeTest::hasEqualHashes);
+                Wait.until(() -> a.json("GET", "/api/v5/cluster?hashes=true", ""), ClusterNodeTest::hasEqualHashes);
         assertThat(status.get("warnings").toString()).contains("only one broker", "min.insync.replicas=1");
         assertThat(b.call("GET", "/metrics", "").body())
                 .contains("ibid_cluster_servers ", "ibid_cluster_lag_records{database=\"shop\"}");
 
         a.stop();
-        await(b::loads, List.of(2)::equals);
+        Wait.until(b::loads, List.of(2)::equals);
         assertThat(b.ids("demo")).containsExactlyInAnyOrder("first", "second");
         assertThat(b.ids("shop")).containsExactlyInAnyOrder("first", "second");
 
         assertThat(b.call("DELETE", "/api/v5/databases/demo", "").statusCode()).isEqualTo(409);
         assertThat(b.call("DELETE", "/api/v5/databases/shop", "").statusCode()).isIn(200, 404);
-        await(() -> Files.exists(root.resolve("b/shop")), exists -> !exists);
-        await(cluster::topics, topics -> topics.size() == 2);
+        Wait.until(() -> Files.exists(root.resolve("b/shop")), exists -> !exists);
+        Wait.until(cluster::topics, topics -> topics.size() == 2);
         b.create("shop");
         b.put("shop", "third");
 
         // This server missed the drop, and still has the folder of the first shop.
         Node returned = cluster.start("a");
-        await(() -> returned.json("GET", "/api/v5/cluster?hashes=true", ""), ClusterNodeTest::hasEqualHashes);
+        Wait.until(() -> returned.json("GET", "/api/v5/cluster?hashes=true", ""), ClusterNodeTest::hasEqualHashes);
         assertThat(returned.ids("shop")).containsExactly("third");
     }
 
@@ -110,8 +108,9 @@ class ClusterNodeTest {
         b.stop();
         cluster.start("b");
 
-        await(() -> a.send("GET", "/api/v5/cluster", "", OPERATOR_KEY).statusCode(), status -> status == 200);
-        assertThat(await(() -> a.send("GET", "/api/v5/cluster", "", generated).statusCode(), status -> status < 500))
+        Wait.until(() -> a.send("GET", "/api/v5/cluster", "", OPERATOR_KEY).statusCode(), status -> status == 200);
+        assertThat(Wait.until(
+                        () -> a.send("GET", "/api/v5/cluster", "", generated).statusCode(), status -> status < 500))
                 .isEqualTo(401);
     }
 
@@ -126,7 +125,7 @@ class ClusterNodeTest {
                 new NodeOptions(sound.kafka(), sound.key(), sound.main(), "b", null, failing), OPERATOR_KEY);
 
         a.stop();
-        await(() -> b.call("GET", "/api/v5/cluster", "").body(), status -> status.contains("the disk is full"));
+        Wait.until(() -> b.call("GET", "/api/v5/cluster", "").body(), status -> status.contains("the disk is full"));
         cluster.start("a");
 
         b.put("demo", "forwarded");
@@ -156,7 +155,7 @@ class ClusterNodeTest {
         assertRefused(options, topic, "could lose data", "retention.ms=86400000");
 
         cluster.deleteTopics();
-        await(cluster::topics, List::isEmpty);
+        Wait.until(cluster::topics, List::isEmpty);
         assertRefused(options, "does not have the topic ibid-" + cluster.key.clusterId() + "-control");
 
         assertThat(Inspection.run(options.main())).isEmpty();
@@ -174,7 +173,7 @@ class ClusterNodeTest {
             admin.incrementalAlterConfigs(Map.of(resource, List.of(oneDay)))
                     .all()
                     .get();
-            await(
+            Wait.until(
                     () -> KafkaErrors.await(
                                     admin.describeConfigs(List.of(resource)).all())
                             .get(resource),

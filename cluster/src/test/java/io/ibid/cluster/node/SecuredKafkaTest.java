@@ -1,6 +1,5 @@
 package io.ibid.cluster.node;
 
-import static io.ibid.cluster.node.TestCluster.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +10,7 @@ import io.ibid.cluster.node.TestCluster.Node;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.testbed.KafkaJars;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,12 +27,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A broker whose only listener for clients demands TLS and a SASL password. */
 @Tag("long")
-@Timeout(300)
 class SecuredKafkaTest {
     private static final String LOGIN = "org.apache.kafka.common.security.plain.PlainLoginModule required ";
 
@@ -61,7 +59,7 @@ class SecuredKafkaTest {
                 .as(Files.readString(root.resolve("broker.log")))
                 .isZero();
         broker = java("kafka.Kafka", configuration);
-        await(SecuredKafkaTest::isListening, listening -> listening);
+        Wait.until(SecuredKafkaTest::isListening, listening -> listening);
     }
 
     @AfterAll

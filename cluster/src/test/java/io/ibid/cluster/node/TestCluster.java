@@ -10,6 +10,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -21,9 +22,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Servers of a new cluster in this JVM. Closing it stops them and deletes its topics. */
@@ -93,20 +91,6 @@ final class TestCluster implements AutoCloseable {
         deleteTopics();
     }
 
-    static <T> T await(Supplier<T> poll, Predicate<T> condition) {
-        long deadline = System.nanoTime() + Duration.ofSeconds(90).toNanos();
-        while (true) {
-            T value = poll.get();
-            if (condition.test(value)) {
-                return value;
-            }
-            assertThat(System.nanoTime() - deadline)
-                    .as("waiting in vain; last seen: %s", value)
-                    .isNegative();
-            LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
-        }
-    }
-
     static List<Value.Struct> rows(Value.Struct parent, String name) {
         return ((Value.Array) parent.get(name))
                 .elements().stream().map(Value.Struct.class::cast).toList();
@@ -138,7 +122,7 @@ final class TestCluster implements AutoCloseable {
 
         /** Repeats the request while the cluster is unavailable, as it may be on a busy machine. */
         HttpResponse<String> call(String method, String path, String body) {
-            return await(() -> send(method, path, body, OPERATOR_KEY), response -> response.statusCode() < 503);
+            return Wait.until(() -> send(method, path, body, OPERATOR_KEY), response -> response.statusCode() < 503);
         }
 
         Value.Struct json(String method, String path, String body) {

@@ -3,7 +3,6 @@ package io.ibid.cluster.objects;
 import static io.ibid.cluster.objects.Replicas.assertAttached;
 import static io.ibid.cluster.objects.Replicas.assertSameStore;
 import static io.ibid.cluster.objects.Replicas.attach;
-import static io.ibid.cluster.objects.Replicas.await;
 import static io.ibid.cluster.objects.Replicas.count;
 import static io.ibid.cluster.objects.Replicas.insert;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,14 +79,14 @@ class DatabaseObjectsTest {
         AttachmentId attachment = attach(leader.lead());
 
         Path file = follower.options.directory().resolve("ditto_attachments/" + attachment);
-        await("the mirror", () -> Files.exists(file));
+        Wait.until("the mirror", () -> Files.exists(file));
         follower.close();
         assertThat(Inspection.run(follower.options)).isEmpty();
 
         leader.close();
         assertThat(cluster.objectsOf("shop")).isNotEmptyDirectory();
         objects.drop(cluster.topicOf("shop"));
-        await("the deletion", () -> !Files.exists(cluster.objectsOf("shop")));
+        Wait.until("the deletion", () -> !Files.exists(cluster.objectsOf("shop")));
     }
 
     @Test
@@ -99,7 +99,7 @@ class DatabaseObjectsTest {
         Replicas.Server leader = cluster.start("leader", "shop", cluster.objects(RARELY));
         Files.move(folder.resolve("objects"), folder.resolve("unmounted"));
         OpenDatabase database = leader.lead();
-        await("a failed checkpoint", () -> leader.objects.failures() > 0);
+        Wait.until("a failed checkpoint", () -> leader.objects.failures() > 0);
         assertThatThrownBy(() -> attach(database)).hasMessageContaining("is not this cluster's");
         assertThat(database.attachments().totals().count()).isZero();
         insert(database);

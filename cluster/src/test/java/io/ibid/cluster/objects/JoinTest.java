@@ -21,6 +21,7 @@ import io.ibid.peer.runtime.backup.Restore;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.database.LocalDatabases;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -75,7 +76,7 @@ class JoinTest {
     }
 
     private static StoreId storeId(Replicas.Server server) {
-        try (ConfirmedSnapshot state = server.replica.confirmedSnapshot(Replicas.TIMEOUT)) {
+        try (ConfirmedSnapshot state = server.replica.confirmedSnapshot(Wait.LIMIT)) {
             return Metadata.identity(state.snapshot()).storeId();
         }
     }

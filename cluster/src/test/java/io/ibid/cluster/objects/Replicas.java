@@ -18,6 +18,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,15 +31,13 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 
 /** Replicas on a real broker and a shared folder, without placement and HTTP. The list of databases is in memory. */
 final class Replicas implements Join.Cluster, AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(60);
+
     static final byte[] LARGE_CONTENT = new byte[300_000];
 
     static {
@@ -112,7 +111,7 @@ final class Replicas implements Join.Cluster, AutoCloseable {
     /** Waits until the log no longer has the offset. */
     void awaitTrimmed(String id, long offset, Runnable meanwhile) {
         try (Admin admin = Admin.create(kafka.admin("test"))) {
-            await("the trimming of offset " + offset, () -> {
+            Wait.until("the trimming of offset " + offset, () -> {
                 meanwhile.run();
                 return logStart(admin, id) > offset;
             });
@@ -156,7 +155,7 @@ final class Replicas implements Join.Cluster, AutoCloseable {
         }
 
         OpenDatabase lead() {
-            await("a term", () -> {
+            Wait.until("a term", () -> {
                 assertThat(replica.status().state())
                         .as("%s", replica.status())
                         .isNotEqualTo(ReplicaStatus.State.FAILED);
@@ -167,7 +166,7 @@ final class Replicas implements Join.Cluster, AutoCloseable {
         }
 
         StoreHash hash() {
-            return replica.hash(TIMEOUT);
+            return replica.hash(Wait.LIMIT);
         }
 
         @Override
@@ -192,7 +191,7 @@ final class Replicas implements Join.Cluster, AutoCloseable {
 
     /** A leader may write by itself, so the hashes are compared once their versions are equal. */
     static void assertSameStore(Server first, Server second) {
-        await("equal versions", () -> {
+        Wait.until("equal versions", () -> {
             StoreHash one = first.hash();
             StoreHash other = second.hash();
             if (one.version() == other.version()) {
@@ -222,14 +221,6 @@ final class Replicas implements Join.Cluster, AutoCloseable {
     static void assertAttached(OpenDatabase database, AttachmentId id) {
         try (HeldContent content = database.attachments().find(id).orElseThrow()) {
             assertThat(content.read(0, LARGE_CONTENT.length)).isEqualTo(LARGE_CONTENT);
-        }
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + 2 * TIMEOUT.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(deadline - System.nanoTime()).as("time left for " + what).isPositive();
-            LockSupport.parkNanos(50_000_000);
         }
     }
 

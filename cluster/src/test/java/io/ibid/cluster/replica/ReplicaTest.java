@@ -4,7 +4,6 @@ import static io.ibid.cluster.replica.ReplicaStatus.State.CLAIMING;
 import static io.ibid.cluster.replica.ReplicaStatus.State.FAILED;
 import static io.ibid.cluster.replica.ReplicaStatus.State.FOLLOWING;
 import static io.ibid.cluster.replica.ReplicaStatus.State.LEADING;
-import static io.ibid.cluster.replica.TestReplica.PATIENCE;
 import static io.ibid.cluster.replica.TestReplica.count;
 import static io.ibid.cluster.replica.TestReplica.insert;
 import static io.ibid.cluster.replica.TestReplica.run;
@@ -32,6 +31,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReplicaTest {
     private final MemoryLog log = new MemoryLog();
 
-    private final Tuning patient = Tuning.production().with(LOG_TIMEOUT_MS, PATIENCE.toMillis());
+    private final Tuning patient = Tuning.production().with(LOG_TIMEOUT_MS, Wait.LIMIT.toMillis());
 
     @TempDir
     private Path data;
@@ -260,7 +260,7 @@ class ReplicaTest {
             }
             insert(database, "trimmed");
             insert(database, "checkpointed");
-            try (ConfirmedSnapshot confirmed = a.replica.confirmedSnapshot(PATIENCE)) {
+            try (ConfirmedSnapshot confirmed = a.replica.confirmedSnapshot(Wait.LIMIT)) {
                 assertThat(confirmed.term()).isEqualTo(a.replica.status().term());
                 log.trimBefore(confirmed.offset());
                 insert(database, "tail");
@@ -346,7 +346,7 @@ class ReplicaTest {
     void a_snapshot_that_is_still_held_does_not_keep_the_replica_from_closing() {
         ConfirmedSnapshot held;
         try (TestReplica a = open("a")) {
-            held = a.replica.confirmedSnapshot(PATIENCE);
+            held = a.replica.confirmedSnapshot(Wait.LIMIT);
         }
         assertCode(() -> held.snapshot().get(new byte[] {1}), ErrorCode.STORE_CLOSED);
         held.close();

@@ -1,7 +1,5 @@
 package io.ibid.cluster.replica;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
@@ -10,18 +8,17 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** A replica of the database {@code app}, with what its listener has heard. */
 final class TestReplica implements Replica.Listener, AutoCloseable {
-    static final Duration PATIENCE = Duration.ofSeconds(60);
+
     private static final Value.Struct KEYS = ReplicaFolder.newKeyFiles("app");
 
     final Replica replica;
@@ -70,17 +67,11 @@ final class TestReplica implements Replica.Listener, AutoCloseable {
     }
 
     void await(BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.getAsBoolean()) {
-            assertThat(deadlineNs - System.nanoTime())
-                    .as(() -> "waiting in vain, at " + replica.status())
-                    .isPositive();
-            LockSupport.parkNanos(2_000_000);
-        }
+        Wait.explained(replica::status).untilTrue(condition::getAsBoolean);
     }
 
     StoreHash hash() {
-        return replica.hash(PATIENCE);
+        return replica.hash(Wait.LIMIT);
     }
 
     static List<ResultRow> run(OpenDatabase database, String statement) {

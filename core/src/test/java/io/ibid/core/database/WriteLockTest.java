@@ -6,6 +6,7 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Decision;
+import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -107,7 +108,7 @@ class WriteLockTest {
             }));
         }
         for (Thread thread : started) {
-            thread.join(60_000);
+            thread.join(Wait.LIMIT_MS);
             assertThat(thread.isAlive()).isFalse();
         }
         assertThat(crowd.faults.get()).isZero();

@@ -10,12 +10,10 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A test of the oracle: mistakes such as a planner, an executor or an index could make are each found by it. */
-@Timeout(300)
 @Tag("slow")
 class PlantedFaultTest {
     private static final int CASES_MAX = 30_000;

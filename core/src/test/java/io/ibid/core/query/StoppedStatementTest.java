@@ -11,12 +11,10 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A statement can be stopped, or be refused more memory, at each of its steps; it closes its cursors and gives all memory back. */
-@Timeout(300)
 class StoppedStatementTest {
     private static final int DOCUMENTS = 300;
     private static final String STOPPED = "the statement was stopped";

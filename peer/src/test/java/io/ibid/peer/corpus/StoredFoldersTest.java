@@ -9,7 +9,6 @@ import static io.ibid.peer.corpus.FolderFixture.LIGHT;
 import static io.ibid.peer.corpus.FolderFixture.SERVER;
 import static io.ibid.peer.corpus.FolderFixture.THINGS;
 import static io.ibid.peer.corpus.FolderFixture.answers;
-import static io.ibid.peer.corpus.FolderFixture.await;
 import static io.ibid.peer.corpus.FolderFixture.execute;
 import static io.ibid.peer.corpus.FolderFixture.rows;
 import static io.ibid.peer.corpus.FolderFixture.subscribe;
@@ -22,6 +21,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -32,7 +32,6 @@ import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -43,7 +42,6 @@ import org.junit.jupiter.params.provider.ValueSource;
  *
  * <p>An unpacked folder is a copy, so the store treats it as restored from a backup.
  */
-@Timeout(180)
 @Tag("slow")
 class StoredFoldersTest {
     @TempDir
@@ -64,7 +62,7 @@ class StoredFoldersTest {
             subscribe(device, "things");
             server.sync().start(List.of("127.0.0.1:0"), List.of());
             device.sync().start(List.of(), server.sync().listening());
-            await(() -> agree(device, server, ALL_THINGS) && agree(device, server, ALL_RECEIVED));
+            Wait.until(() -> agree(device, server, ALL_THINGS) && agree(device, server, ALL_RECEIVED));
             assertThat(rows(device, "SELECT _id, n FROM " + THINGS + " WHERE _id >= 'counted' ORDER BY _id"))
                     .containsExactly(
                             "{\"_id\":\"counted\",\"n\":1142}",
@@ -106,7 +104,7 @@ class StoredFoldersTest {
             subscribe(other, "things");
             device.sync().start(List.of("127.0.0.1:0"), List.of());
             other.sync().start(List.of(), device.sync().listening());
-            await(() -> agree(device, other, ALL_THINGS));
+            Wait.until(() -> agree(device, other, ALL_THINGS));
             assertThat(rows(other, ALL_THINGS)).contains("{\"_id\":\"deleted\",\"again\":true}");
         }
         assertThat(Inspection.run(deviceOptions())).isEmpty();

@@ -9,12 +9,10 @@ import io.ibid.peer.discovery.mdns.MdnsScheduleTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Crosses every threshold of discovery, by the tests of its parts. */
 @Tag("slow")
-@Timeout(120)
 final class DiscoveryThresholdTest {
     @Test
     void both_sides_of_every_threshold_are_reached(@TempDir Path folder) throws Exception {

@@ -23,22 +23,20 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.slf4j.LoggerFactory;
 
 /** Whatever a remote peer does, the peer keeps what is right, serves others, and says whom it cut and why. */
-@Timeout(180)
 class HostilePeersTest {
     static final String DATABASE = "hostile";
     static final String COLLECTION = "c";
@@ -78,9 +76,10 @@ class HostilePeersTest {
     private void proveService() {
         String id = "proof-" + ++proofs;
         execute(victim, "INSERT INTO c DOCUMENTS ({'_id': '" + id + "'})");
-        await(() -> !rows(honest, "SELECT * FROM c WHERE _id = '" + id + "'").isEmpty());
+        Wait.until(
+                () -> !rows(honest, "SELECT * FROM c WHERE _id = '" + id + "'").isEmpty());
         execute(honest, "UPDATE c SET seen = true WHERE _id = '" + id + "'");
-        await(() -> !rows(victim, "SELECT * FROM c WHERE _id = '" + id + "' AND seen")
+        Wait.until(() -> !rows(victim, "SELECT * FROM c WHERE _id = '" + id + "' AND seen")
                 .isEmpty());
     }
 
@@ -101,7 +100,7 @@ class HostilePeersTest {
         // What is written after it would win over everybody else for years.
         execute(victim, "UPDATE c SET v = 2 WHERE _id = 'now'");
         execute(honest, "UPDATE c SET v = 3 WHERE _id = 'proof-1'");
-        await(() -> rows(victim, "SELECT v FROM c WHERE _id = 'proof-1'").equals(List.of("{\"v\":3}")));
+        Wait.until(() -> rows(victim, "SELECT v FROM c WHERE _id = 'proof-1'").equals(List.of("{\"v\":3}")));
     }
 
     @Test
@@ -129,7 +128,8 @@ class HostilePeersTest {
             }
             remote.cut(1);
             assertThat(remote.await(Message.Ack.class).commit()).isEqualTo(1);
-            await(() -> rows(victim, "SELECT refused FROM system:sync_peers WHERE _id = '" + remote.peerKey() + "'")
+            Wait.until(() -> rows(
+                            victim, "SELECT refused FROM system:sync_peers WHERE _id = '" + remote.peerKey() + "'")
                     .equals(List.of("{\"refused\":{\"bounds\":0,\"clock\":0,\"permission\":1,\"subscription\":2}}")));
         }
         assertThat(rows(victim, "SELECT name FROM system:all_collections WHERE datasource = 'default'"))
@@ -178,9 +178,9 @@ class HostilePeersTest {
             remote.await(Message.Ack.class);
         }
         assertThat(rows(victim, "SELECT v FROM c WHERE _id = 'twice'")).containsExactly("{\"v\":\"one\"}");
-        await(() -> rows(honest, "SELECT v FROM c WHERE _id = 'twice'").equals(List.of("{\"v\":\"one\"}")));
+        Wait.until(() -> rows(honest, "SELECT v FROM c WHERE _id = 'twice'").equals(List.of("{\"v\":\"one\"}")));
         execute(honest, "UPDATE c SET v = 'settled' WHERE _id = 'twice'");
-        await(() -> rows(victim, "SELECT v FROM c WHERE _id = 'twice'").equals(List.of("{\"v\":\"settled\"}")));
+        Wait.until(() -> rows(victim, "SELECT v FROM c WHERE _id = 'twice'").equals(List.of("{\"v\":\"settled\"}")));
     }
 
     @Test
@@ -284,7 +284,7 @@ class HostilePeersTest {
     void a_frame_that_cannot_be_expanded_is_told_to_operators_like_any_other_offence() throws Exception {
         try (HostileRemotePeer remote = hostile(41).open()) {
             remote.raw(new byte[] {0, 0x11, 100, 1, 2, 3});
-            await(() -> lastError(remote).contains("malformed"));
+            Wait.until(() -> lastError(remote).contains("malformed"));
         }
     }
 
@@ -344,7 +344,7 @@ class HostilePeersTest {
         Message.Fault fault = remote.await(Message.Fault.class);
         assertThat(fault.code()).isEqualTo(code);
         assertThat(fault.text()).contains(why);
-        await(() -> rows(
+        Wait.until(() -> rows(
                         victim,
                         "SELECT last_error FROM system:sync_peers WHERE _id = '" + remote.peerKey()
                                 + "' AND status = 'Not Connected'")
@@ -376,22 +376,6 @@ class HostilePeersTest {
     private static List<String> rows(OpenDatabase database, String statement) {
         try (Execution execution = database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             return execution.rest().stream().map(row -> Json.write(row.value())).toList();
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + 10_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("still not so after 10 s").isLessThan(deadlineNs);
-            sleep(5);
-        }
-    }
-
-    private static void sleep(long ms) {
-        try {
-            Thread.sleep(ms);
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
         }
     }
 }

@@ -16,6 +16,7 @@ import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Wait;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
@@ -31,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 
 /** A remote peer that knows the protocol and says whatever a test makes it say, over a socket. Confined to one thread. */
 final class HostileRemotePeer implements AutoCloseable {
-    private static final int READ_TIMEOUT_MS = 20_000;
 
     private final Socket socket;
     private final DataOutputStream out;
@@ -49,7 +49,7 @@ final class HostileRemotePeer implements AutoCloseable {
     HostileRemotePeer(String address, int number) throws IOException {
         int colon = address.lastIndexOf(':');
         socket = new Socket(address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)));
-        socket.setSoTimeout(READ_TIMEOUT_MS);
+        socket.setSoTimeout(Wait.LIMIT_MS);
         socket.setTcpNoDelay(true);
         out = new DataOutputStream(socket.getOutputStream());
         in = new DataInputStream(socket.getInputStream());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Keys;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,12 +15,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A removed value leaves the SST files and the journal when it is erased. */
 @Tag("slow")
-@Timeout(60)
 class EraserTest {
     private static final String SECRET = "the text of a forbidden document";
     private static final byte[] KEY = {Keys.DOCUMENTS, 1};
@@ -45,14 +44,10 @@ class EraserTest {
             try (Snapshot earlier = storage.snapshot()) {
                 write(storage, true);
                 storage.erase(List.of(new byte[] {Keys.DOCUMENTS}));
-                while (holdsSecret(".wal")) {
-                    Thread.sleep(20);
-                }
+                Wait.until(() -> !holdsSecret(".wal"));
                 assertThat(earlier.get(KEY)).isNotNull();
             }
-            while (holdsSecret("")) {
-                Thread.sleep(20);
-            }
+            Wait.until(() -> !holdsSecret(""));
         }
     }
 
@@ -65,9 +60,7 @@ class EraserTest {
         }
         Path marker = Files.createFile(directory.resolve("erasure-pending"));
         try (RocksStorage reopened = new RocksStorage(directory, Profile.SMALL)) {
-            while (Files.exists(marker)) {
-                Thread.sleep(20);
-            }
+            Wait.until(() -> !Files.exists(marker));
         }
         assertThat(holdsSecret("")).isFalse();
     }

@@ -3,6 +3,7 @@ package io.ibid.peer.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.Options;
 import org.rocksdb.PerfLevel;
@@ -39,14 +39,11 @@ final class RemoveOnceTest {
     }
 
     @Test
-    @Timeout(60)
     void many_removals_leave_a_memory_table_that_is_far_from_full() throws IOException, InterruptedException {
         try (RocksStorage storage = new RocksStorage(folder, Profile.SERVER)) {
             assertThat(hasTableFile()).isFalse();
             move(storage, 100_000, true);
-            while (!hasTableFile()) {
-                Thread.sleep(10);
-            }
+            Wait.until(() -> hasTableFile());
         }
     }
 

@@ -19,7 +19,6 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A process that takes attachments in, killed at any moment. */
@@ -30,7 +29,6 @@ final class AttachmentKillTest {
     Path folder;
 
     @Test
-    @Timeout(300)
     void what_was_taken_in_survives_and_what_was_not_leaves_nothing() throws IOException, InterruptedException {
         Random random = new Random(1);
         for (int round = 0; round < 3; round++) {

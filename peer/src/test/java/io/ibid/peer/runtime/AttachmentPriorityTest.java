@@ -9,6 +9,7 @@ import io.ibid.peer.runtime.attachment.FetchTask;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Wait;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,11 +20,9 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Documents and a large content on one link. */
-@Timeout(300)
 @Tag("slow")
 class AttachmentPriorityTest {
     private static final long VIDEO_BYTES = (Boolean.getBoolean("ibid.long") ? 400L : 150L) << 20;
@@ -62,7 +61,7 @@ class AttachmentPriorityTest {
                 insert(has, "counter", "n", Value.of(n));
                 long last = 0;
                 while (last < n) {
-                    Long told = seen.poll(60, TimeUnit.SECONDS);
+                    Long told = seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
                     assertThat(told).as("document %d arrives", n).isNotNull();
                     last = told;
                 }

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.ibid.testkit.Wait;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
@@ -30,19 +31,11 @@ public final class LogLines implements AutoCloseable {
         return lines;
     }
 
-    /** Waits up to ten seconds until so many lines contain a text. */
+    /** Waits until so many lines contain a text. */
     public void await(String text, int count) {
-        long deadlineNs = System.nanoTime() + 10_000_000_000L;
-        while (lines.stream().filter(line -> line.contains(text)).count() < count) {
-            if (System.nanoTime() > deadlineNs) {
-                throw new AssertionError("\"" + text + "\" was not logged " + count + " times: " + lines);
-            }
-            try {
-                Thread.sleep(5);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
-        }
+        Wait.explained(() -> "waited for " + count + " times \"" + text + "\" in " + lines)
+                .untilTrue(
+                        () -> lines.stream().filter(line -> line.contains(text)).count() >= count);
     }
 
     @Override

@@ -4,16 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
@@ -21,14 +20,11 @@ import org.slf4j.LoggerFactory;
  * What simulated worlds do, over sockets and on disk: peers that want everything, the documents of one tenant, or nothing, write, delete and evict, keep
  * things to themselves for a while, hang up, close and come back. Those that want everything hold the mesh together, as only they pass everything on.
  */
-@Timeout(900)
 @Tag("slow")
 class MeshLifeTest {
     private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
     private static final int TENANTS = 3;
     private static final int DOCUMENTS_OF_TENANT = 8;
-    /** Fifty databases share the processors, and the steps do not wait for them. */
-    private static final long LIMIT_SECONDS = Boolean.getBoolean("ibid.long") ? 300 : 60;
 
     private final Logger log = (Logger) LoggerFactory.getLogger("io.ibid.core.sync");
     private final SplittableRandom random = new SplittableRandom(SEED);
@@ -137,20 +133,14 @@ class MeshLifeTest {
     }
 
     private void awaitPeace() {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(LIMIT_SECONDS);
-        while (true) {
-            List<String> wrong = mesh.stream()
-                    .filter(member -> !isContent(member))
-                    .map(MeshMember::toString)
-                    .toList();
-            if (wrong.isEmpty()) {
-                return;
-            }
-            assertThat(System.nanoTime() - deadlineNs)
-                    .as("%s have not what they want within %s s, seed %s", wrong, LIMIT_SECONDS, SEED)
-                    .isNegative();
-            pause();
-        }
+        Wait.explained(() -> "these members lack what they want; seed " + SEED)
+                .everyMs(50)
+                .untilValue(
+                        () -> mesh.stream()
+                                .filter(member -> !isContent(member))
+                                .map(MeshMember::toString)
+                                .toList(),
+                        List::isEmpty);
     }
 
     /** Whether it shows just what others have of its documents, and of what everybody keeps to himself only its own. */
@@ -163,13 +153,5 @@ class MeshLifeTest {
 
     private static String row(String id) {
         return "{\"_id\":\"" + id + "\"}";
-    }
-
-    private static void pause() {
-        try {
-            Thread.sleep(50);
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
     }
 }

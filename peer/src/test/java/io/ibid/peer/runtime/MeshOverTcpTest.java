@@ -8,16 +8,15 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Many peers in one process, over sockets: a ring with chords, so that every change has many ways. */
-@Timeout(300)
 @Tag("slow")
 class MeshOverTcpTest {
     private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
@@ -95,29 +94,11 @@ class MeshOverTcpTest {
     }
 
     private static List<String> agreement(List<OpenDatabase> mesh) {
-        long deadlineNs = System.nanoTime() + 120_000_000_000L;
-        while (true) {
-            List<String> first = rows(mesh.getFirst());
-            int differs = 0;
-            for (OpenDatabase peer : mesh) {
-                differs += rows(peer).equals(first) ? 0 : 1;
-            }
-            if (differs == 0) {
-                return first;
-            }
-            assertThat(System.nanoTime())
-                    .as("%s peers differ, seed %s", differs, SEED)
-                    .isLessThan(deadlineNs);
-            sleep();
-        }
-    }
-
-    private static void sleep() {
-        try {
-            Thread.sleep(50);
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
+        Wait.explained(() -> "the peers differ; seed " + SEED)
+                .everyMs(50)
+                .untilValue(
+                        () -> mesh.stream().map(peer -> rows(peer)).distinct().count(), versions -> versions == 1);
+        return rows(mesh.getFirst());
     }
 
     private static void execute(OpenDatabase database, String statement) {

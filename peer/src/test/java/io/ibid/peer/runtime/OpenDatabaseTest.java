@@ -10,6 +10,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,12 +96,12 @@ class OpenDatabaseTest {
                         Value.Struct.EMPTY,
                         ExecuteOptions.FLEXIBLE,
                         execution -> seen.add(json(execution)))) {
-            assertThat(seen.poll(60, TimeUnit.SECONDS)).isEmpty();
+            assertThat(seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
             commit(database, "INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 5})");
-            assertThat(seen.poll(60, TimeUnit.SECONDS)).containsExactly("{\"n\":5}");
+            assertThat(seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"n\":5}");
             commit(database, "INSERT INTO c DOCUMENTS ({'_id': 2, 'n': -5})");
             commit(database, "UPDATE c SET n = 7 WHERE _id = 1");
-            assertThat(seen.poll(60, TimeUnit.SECONDS)).containsExactly("{\"n\":7}");
+            assertThat(seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"n\":7}");
             assertThat(seen).isEmpty();
             assertThat(observer.isClosed()).isFalse();
         }

@@ -8,6 +8,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -16,11 +17,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** That the parameters about what comes from remote peers do what they say. */
-@Timeout(180)
 class ParametersAndSyncTest {
     private static final String LOOPBACK = "127.0.0.1:0";
 
@@ -42,14 +41,14 @@ class ParametersAndSyncTest {
 
             BlockingQueue<List<String>> kept = observed(one, "SELECT a FROM c ORDER BY a");
             BlockingQueue<List<String>> run = observed(one, "SELECT COUNT(*) AS n FROM c");
-            assertThat(kept.poll(60, TimeUnit.SECONDS)).containsExactly("{\"a\":2}");
-            assertThat(run.poll(60, TimeUnit.SECONDS)).containsExactly("{\"n\":1}");
+            assertThat(kept.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"a\":2}");
+            assertThat(run.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"n\":1}");
             run(one, "ALTER SYSTEM SET hide_husked_documents = true");
-            assertThat(kept.poll(60, TimeUnit.SECONDS)).isEmpty();
-            assertThat(run.poll(60, TimeUnit.SECONDS)).containsExactly("{\"n\":0}");
+            assertThat(kept.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEmpty();
+            assertThat(run.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"n\":0}");
             run(one, "ALTER SYSTEM RESET hide_husked_documents");
-            assertThat(kept.poll(60, TimeUnit.SECONDS)).containsExactly("{\"a\":2}");
-            assertThat(run.poll(60, TimeUnit.SECONDS)).containsExactly("{\"n\":1}");
+            assertThat(kept.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"a\":2}");
+            assertThat(run.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).containsExactly("{\"n\":1}");
         }
     }
 
@@ -125,12 +124,6 @@ class ParametersAndSyncTest {
     }
 
     private static void await(OpenDatabase database, String statement, Predicate<List<String>> condition) {
-        long deadlineNs = System.nanoTime() + 20_000_000_000L;
-        List<String> rows = run(database, statement);
-        while (!condition.test(rows)) {
-            assertThat(System.nanoTime()).as("still %s", rows).isLessThan(deadlineNs);
-            Thread.onSpinWait();
-            rows = run(database, statement);
-        }
+        Wait.until(() -> run(database, statement), condition);
     }
 }

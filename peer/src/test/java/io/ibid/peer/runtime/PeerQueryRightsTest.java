@@ -14,6 +14,7 @@ import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,12 +22,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A holder of the shared key sends remote queries through a relay, and reads no more than sync would give it. */
 @Tag("slow")
-@Timeout(120)
 final class PeerQueryRightsTest {
     private static final String KEY = SharedKey.generatePem();
     private static final String DENIED = "query/permission-denied";
@@ -47,9 +46,7 @@ final class PeerQueryRightsTest {
         for (String collection : List.of("orders", "drafts", "audit", "chat")) {
             run("INSERT INTO " + collection + " DOCUMENTS ({'_id': 1, 'text': 'in " + collection + "'})");
         }
-        while (!ask("SELECT text FROM orders").contains("in orders")) {
-            Thread.sleep(50);
-        }
+        Wait.until(() -> ask("SELECT text FROM orders").contains("in orders"));
     }
 
     @AfterEach
@@ -74,7 +71,7 @@ final class PeerQueryRightsTest {
     private String ask(String statement) throws InterruptedException {
         String text = "SYNC CONTEXT (PEERS WHERE deviceName = 'till') " + statement;
         try (RemoteQueryCall call = office.remoteQueries().send(text, Value.Struct.EMPTY, false, 1 << 20)) {
-            assertThat(call.await(60_000)).isTrue();
+            assertThat(call.await(Wait.LIMIT_MS)).isTrue();
             return call.responses().stream()
                     .map(PeerQueryRightsTest::describe)
                     .findFirst()

@@ -9,6 +9,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
@@ -79,7 +80,7 @@ class ReadMemoryTest {
             }
             run("INSERT INTO c DOCUMENTS ({'_id': 2, 's': 'y'})");
 
-            assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(2);
+            assertThat(results.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(2);
             assertThat(log.lines()).singleElement().asString().contains(distinct);
         }
         assertThat(tuning.coverage().gaps(QueryThreshold.OBSERVER_MEMORY_WAIT_MS))

@@ -9,15 +9,14 @@ import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /**
  * The four sync scopes on a device between a server, a small peer, and a relay that has no scopes of its own, over sockets:
@@ -27,7 +26,6 @@ import org.junit.jupiter.api.Timeout;
  *                └───── relay ── far server
  * </pre>
  */
-@Timeout(180)
 @Tag("slow")
 class ScopesOverTcpTest {
     private static final List<String> COLLECTIONS = List.of("for_all", "for_servers", "for_peers", "for_nobody");
@@ -62,7 +60,7 @@ class ScopesOverTcpTest {
                         List.of(
                                 device.sync().listening().getFirst(),
                                 farServer.sync().listening().getFirst()));
-        await(() -> rows(device, "SELECT * FROM system:sync_peers WHERE status = 'Connected'")
+        Wait.until(() -> rows(device, "SELECT * FROM system:sync_peers WHERE status = 'Connected'")
                                 .size()
                         == 3
                 && rows(farServer, "SELECT * FROM system:sync_peers WHERE status = 'Connected'")
@@ -80,20 +78,20 @@ class ScopesOverTcpTest {
     void each_remote_peer_gets_what_its_kind_may_have_and_a_relay_passes_on_what_it_got() {
         write("old");
         for (OpenDatabase database : List.of(server, neighbour, farServer)) {
-            await(() -> has(database, "for_all", "old"));
+            Wait.until(() -> has(database, "for_all", "old"));
         }
-        await(() -> has(server, "for_servers", "old"));
-        await(() -> has(neighbour, "for_peers", "old"));
-        await(() -> has(farServer, "for_peers", "old"));
+        Wait.until(() -> has(server, "for_servers", "old"));
+        Wait.until(() -> has(neighbour, "for_peers", "old"));
+        Wait.until(() -> has(farServer, "for_peers", "old"));
         // Every remote peer says that it has everything that it may have: nothing is still on its way.
-        await(this::isConfirmed);
+        Wait.until(this::isConfirmed);
         assertThat(collections(server)).containsExactly("for_all", "for_servers");
         assertThat(collections(neighbour)).containsExactly("for_all", "for_peers");
         assertThat(collections(farServer)).as("uploaded by the relay").containsExactly("for_all", "for_peers");
 
         write("more");
-        await(this::isConfirmed);
-        await(() -> has(server, "for_servers", "more") && has(neighbour, "for_peers", "more"));
+        Wait.until(this::isConfirmed);
+        Wait.until(() -> has(server, "for_servers", "more") && has(neighbour, "for_peers", "more"));
         assertThat(log.lines().stream().filter(line -> line.startsWith("WARN") && line.contains("sync scope")))
                 .as("once for each of the two small peers, and only for the collection that no server could give them")
                 .hasSize(2)
@@ -108,18 +106,18 @@ class ScopesOverTcpTest {
     @Test
     void a_scope_that_opens_sends_the_older_documents_too_and_one_that_closes_recalls_nothing() {
         write("old");
-        await(this::isConfirmed);
+        Wait.until(this::isConfirmed);
         execute(device, "ALTER SYSTEM SET USER_COLLECTION_SYNC_SCOPES = {for_all: 'LocalPeerOnly'}");
         for (String collection : List.of("for_servers", "for_peers", "for_nobody")) {
-            await(() -> has(server, collection, "old"));
-            await(() -> has(neighbour, collection, "old"));
+            Wait.until(() -> has(server, collection, "old"));
+            Wait.until(() -> has(neighbour, collection, "old"));
         }
         write("new");
-        await(this::isConfirmed);
+        Wait.until(this::isConfirmed);
         assertThat(has(server, "for_all", "old")).isTrue();
         assertThat(has(server, "for_all", "new")).isFalse();
         execute(device, "ALTER SYSTEM RESET USER_COLLECTION_SYNC_SCOPES");
-        await(() -> has(server, "for_all", "new") && has(neighbour, "for_all", "new"));
+        Wait.until(() -> has(server, "for_all", "new") && has(neighbour, "for_all", "new"));
     }
 
     private void write(String id) {
@@ -164,18 +162,6 @@ class ScopesOverTcpTest {
     private static List<String> rows(OpenDatabase database, String statement) {
         try (Execution execution = database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             return execution.rest().stream().map(row -> Json.write(row.value())).toList();
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + 15_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("still not so after 15 s").isLessThan(deadlineNs);
-            try {
-                Thread.sleep(10);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
         }
     }
 }

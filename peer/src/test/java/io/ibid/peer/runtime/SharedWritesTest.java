@@ -9,6 +9,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,7 @@ class SharedWritesTest {
     void endThreads() throws Exception {
         mayEnd.countDown();
         for (Caller caller : callers) {
-            caller.thread.join(20_000);
+            caller.thread.join(Wait.LIMIT_MS);
             assertThat(caller.thread.isAlive()).isFalse();
         }
     }
@@ -149,7 +150,7 @@ class SharedWritesTest {
                 .isInstanceOfSatisfying(
                         IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_CLOSED));
         mayEnd.countDown();
-        closing.join(20_000);
+        closing.join(Wait.LIMIT_MS);
         for (int i = 1; i <= CALLERS; i++) {
             assertThat(callers.get(i).commit()).isEqualTo(i + 1);
         }
@@ -194,7 +195,7 @@ class SharedWritesTest {
                 })
                 .commitId());
         callers.add(holder);
-        assertThat(holds.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(holds.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         return holder;
     }
 
@@ -214,12 +215,8 @@ class SharedWritesTest {
         return caller;
     }
 
-    private static void await(Thread thread, Thread.State state) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (thread.getState() != state) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            Thread.sleep(1);
-        }
+    private static void await(Thread thread, Thread.State state) {
+        Wait.until(thread::getState, state::equals);
     }
 
     private static String insertion(String id) {
@@ -254,14 +251,14 @@ class SharedWritesTest {
         }
 
         long commit() throws InterruptedException {
-            thread.join(10_000);
+            thread.join(Wait.LIMIT_MS);
             assertThat(failure).isNull();
             return commit;
         }
 
         @Nullable
         Throwable failure() throws InterruptedException {
-            thread.join(10_000);
+            thread.join(Wait.LIMIT_MS);
             return failure;
         }
     }

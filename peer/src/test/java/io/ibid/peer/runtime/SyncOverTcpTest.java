@@ -10,12 +10,12 @@ import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,11 +31,11 @@ class SyncOverTcpTest {
             one.sync().start(List.of(LOOPBACK), List.of());
             other.sync().start(List.of(), one.sync().listening());
             execute(one, "INSERT INTO c DOCUMENTS ({'_id': 1, 'a': {'b': 2}})");
-            await(() -> rows(other, "SELECT * FROM c").equals(List.of("{\"_id\":1,\"a\":{\"b\":2}}")));
+            Wait.until(() -> rows(other, "SELECT * FROM c").equals(List.of("{\"_id\":1,\"a\":{\"b\":2}}")));
             execute(one, "UPDATE c SET a.b = 3 WHERE _id = 1");
-            await(() -> rows(other, "SELECT a FROM c").equals(List.of("{\"a\":{\"b\":3}}")));
+            Wait.until(() -> rows(other, "SELECT a FROM c").equals(List.of("{\"a\":{\"b\":3}}")));
             execute(one, "DELETE FROM c");
-            await(() -> rows(other, "SELECT * FROM c").isEmpty());
+            Wait.until(() -> rows(other, "SELECT * FROM c").isEmpty());
         }
     }
 
@@ -50,7 +50,7 @@ class SyncOverTcpTest {
             middle.sync().start(List.of(LOOPBACK), server.sync().listening());
             first.sync().start(List.of(), middle.sync().listening());
             execute(first, "INSERT INTO c DOCUMENTS ({'_id': 1})");
-            await(() -> rows(server, "SELECT * FROM c").size() == 1);
+            Wait.until(() -> rows(server, "SELECT * FROM c").size() == 1);
         }
     }
 
@@ -64,14 +64,14 @@ class SyncOverTcpTest {
             one.sync().start(List.of(LOOPBACK), List.of());
             other.sync().start(List.of(), one.sync().listening());
             execute(one, "INSERT INTO live DOCUMENTS ({'_id': 1})");
-            await(() -> rows(other, "SELECT * FROM live").size() == 1);
+            Wait.until(() -> rows(other, "SELECT * FROM live").size() == 1);
             for (int i = 0; i < 40; i++) {
                 execute(one, "INSERT INTO large DOCUMENTS ({'_id': " + i + ", 'text': '" + "x".repeat(100_000) + "'})");
             }
             other.subscribe("SELECT * FROM large", Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
             log.await("staging_bytes_max", 1);
             execute(one, "INSERT INTO live DOCUMENTS ({'_id': 2})");
-            await(() -> rows(other, "SELECT * FROM live").size() == 2);
+            Wait.until(() -> rows(other, "SELECT * FROM live").size() == 2);
             assertThat(rows(other, "SELECT * FROM large")).isEmpty();
             assertThat(log.lines()).hasSize(1).allMatch(line -> line.startsWith("WARN "));
         }
@@ -118,7 +118,7 @@ class SyncOverTcpTest {
             one.sync().start(List.of(LOOPBACK), List.of());
             other.sync().start(List.of(), one.sync().listening());
             execute(one, "INSERT INTO c DOCUMENTS ({'_id': 1})");
-            await(() -> rows(one, "SELECT last_commit_acked AS a FROM system:sync_peers")
+            Wait.until(() -> rows(one, "SELECT last_commit_acked AS a FROM system:sync_peers")
                     .equals(List.of("{\"a\":1}")));
         }
         try (OpenDatabase again = OpenDatabase.open(options)) {
@@ -147,14 +147,6 @@ class SyncOverTcpTest {
     private static List<String> rows(OpenDatabase database, String statement) {
         try (Execution execution = database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             return execution.rest().stream().map(row -> Json.write(row.value())).toList();
-        }
-    }
-
-    private static void await(BooleanSupplier condition) {
-        long deadlineNs = System.nanoTime() + 10_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime()).as("still not so after 10 s").isLessThan(deadlineNs);
-            Thread.onSpinWait();
         }
     }
 }

@@ -8,6 +8,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,6 @@ import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -181,14 +181,9 @@ class TransactionsOverHopsTest {
             }
         }
 
-        void awaitAll() throws InterruptedException {
-            long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-            while (seen < TRANSACTIONS) {
-                assertThat(System.nanoTime() - deadlineNs)
-                        .as("time over with %s of %s transactions of %s", seen, TRANSACTIONS, collection)
-                        .isNegative();
-                Thread.sleep(10);
-            }
+        void awaitAll() {
+            Wait.explained(() -> "transactions of " + collection)
+                    .untilValue(() -> seen, count -> count >= TRANSACTIONS);
         }
 
         void close() throws Exception {

@@ -2,6 +2,7 @@ package io.ibid.peer.sdk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -12,9 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(180)
 class CompletionsTest {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final Completions completions = new Completions(threads);
@@ -51,7 +50,7 @@ class CompletionsTest {
             }
             completions.add(others::countDown);
         }
-        assertThat(others.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(others.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         never.countDown();
     }
 
@@ -64,7 +63,7 @@ class CompletionsTest {
             await(last);
             first.countDown();
         });
-        assertThat(first.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(first.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     private static void await(CountDownLatch latch) {

@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -71,13 +72,13 @@ class TourTest {
             // Let the two greet each other: a unit that goes through says that the session is established.
             here.execute("INSERT INTO cars DOCUMENTS ({'_id': 'before'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
                     .close();
-            assertThat(first.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(first.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             awaitQuiet();
 
             Footprints.clear();
             here.execute("INSERT INTO cars DOCUMENTS ({'_id': 'blue'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
                     .close();
-            assertThat(arrived.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(arrived.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             awaitQuiet();
         }
         List<String> walked = Footprints.all();

@@ -19,6 +19,7 @@ import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -27,15 +28,12 @@ import java.net.Socket;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A connection that cannot succeed gives one warning with its cause, and its address is listed with that cause. */
-@Timeout(120)
 class ConnectionFailureTest {
     private final Tuning.Scope fastRetries =
             Tuning.production().with(DIAL_SHORT_BACKOFF_MS, 20).install();
@@ -81,12 +79,6 @@ class ConnectionFailureTest {
         }
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(5);
-        }
-    }
-
     private List<String> warnings(String part) {
         return log.lines().stream()
                 .filter(line -> line.startsWith("WARN") && line.contains(part))
@@ -95,11 +87,11 @@ class ConnectionFailureTest {
 
     /** Waits for the cause and for some more attempts. */
     private void assertReportedOnce(OpenDatabase device, String cause) throws InterruptedException {
-        await(() -> !warnings("cannot connect").isEmpty()
+        Wait.until(() -> !warnings("cannot connect").isEmpty()
                 && device.sync().remotePeers().toString().contains("last_error"));
         Thread.sleep(200);
         assertThat(warnings("cannot connect")).singleElement().asString().contains(cause);
-        await(() -> device.sync().remotePeers().toString().contains(cause));
+        Wait.until(() -> device.sync().remotePeers().toString().contains(cause));
         Value.Struct row = device.sync().remotePeers().getFirst();
         assertThat(row.get("status")).isEqualTo(Value.of("Not Connected"));
         assertThat(warnings("cannot connect").getFirst()).contains(((Value.Text) row.get("address")).value());
@@ -217,13 +209,13 @@ class ConnectionFailureTest {
     void the_same_cause_is_reported_again_after_a_success() throws Exception {
         String address = closedPort();
         OpenDatabase device = dial(address, null);
-        await(() -> warnings("connection refused").size() == 1);
+        Wait.until(() -> warnings("connection refused").size() == 1);
         OpenDatabase remote = open("shop", null);
         remote.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
         device.execute("INSERT INTO orders DOCUMENTS ({'n': 1})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
                 .close();
         remote.sync().start(List.of(address), List.of());
-        await(() -> !device.sync().remotePeers().isEmpty()
+        Wait.until(() -> !device.sync().remotePeers().isEmpty()
                 && !device.sync()
                         .remotePeers()
                         .getFirst()
@@ -235,8 +227,9 @@ class ConnectionFailureTest {
         });
 
         remote.sync().stop();
-        await(() -> warnings("connection refused").size() == 2);
-        await(() -> device.sync().remotePeers().getFirst().get("last_error").equals(Value.of("connection refused")));
+        Wait.until(() -> warnings("connection refused").size() == 2);
+        Wait.until(
+                () -> device.sync().remotePeers().getFirst().get("last_error").equals(Value.of("connection refused")));
         assertThat(device.sync().remotePeers())
                 .singleElement()
                 .extracting(row -> row.get("address"))

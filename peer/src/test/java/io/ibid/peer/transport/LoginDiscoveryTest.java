@@ -8,20 +8,18 @@ import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.sync.LanMode;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Discovery runs for as long as a device has a valid certificate. It multicasts on loopback only. */
 @Tag("slow")
-@Timeout(120)
 final class LoginDiscoveryTest {
     private final List<OpenDatabase> devices = new ArrayList<>();
     private MockIdentityService service;
@@ -51,12 +49,6 @@ final class LoginDiscoveryTest {
         return device;
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(10);
-        }
-    }
-
     private static LanStatus.State state(OpenDatabase device) {
         return device.sync().lanStatus().state();
     }
@@ -66,7 +58,7 @@ final class LoginDiscoveryTest {
         OpenDatabase first = start("first");
         assertThat(first.sync().lanStatus()).isEqualTo(LanStatus.inactive(LanStatus.State.NO_CREDENTIAL));
         service.logIn(first, "staff");
-        await(() -> state(first) == LanStatus.State.ON);
+        Wait.until(() -> state(first) == LanStatus.State.ON);
         first.close();
 
         OpenDatabase second = start("second");
@@ -74,18 +66,18 @@ final class LoginDiscoveryTest {
         service.close();
         OpenDatabase restarted = start("first");
         assertThat(state(restarted)).isEqualTo(LanStatus.State.ON);
-        await(() -> !restarted.sync().remotePeers().isEmpty());
+        Wait.until(() -> !restarted.sync().remotePeers().isEmpty());
     }
 
     @Test
     void discovery_ends_when_the_login_expires() throws Exception {
         OpenDatabase device = start("device");
         service.logIn(device, "staff");
-        await(() -> state(device) == LanStatus.State.ON);
+        Wait.until(() -> state(device) == LanStatus.State.ON);
 
         service.accept(device.peerKey(), MockIdentityService.grant(Permissions.ALL, System.currentTimeMillis()), 1);
         device.sync().logins().login(service.address, "staff", "token");
-        await(() -> state(device) == LanStatus.State.NO_CREDENTIAL);
+        Wait.until(() -> state(device) == LanStatus.State.NO_CREDENTIAL);
         assertThat(device.sync().lanStatus().port()).isZero();
     }
 }

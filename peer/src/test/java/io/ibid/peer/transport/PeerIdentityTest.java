@@ -23,6 +23,7 @@ import io.ibid.peer.transport.login.LoginRejectedException;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,19 +34,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Whom a peer accepts on its TCP links, and with which role. */
 @Tag("slow")
-@Timeout(60)
 class PeerIdentityTest {
     private static final List<String> ANY_PORT = List.of("127.0.0.1:0");
     private static final String PROVIDER = "shops";
@@ -122,19 +120,13 @@ class PeerIdentityTest {
         }
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(10);
-        }
-    }
-
     private static void assertFlows(OpenDatabase from, OpenDatabase to, String id) throws InterruptedException {
         insert(from, id);
-        await(() -> has(to, id));
+        Wait.until(() -> has(to, id));
     }
 
     private static void awaitError(OpenDatabase database, String text) throws InterruptedException {
-        await(() -> database.sync().remotePeers().toString().contains(text));
+        Wait.until(() -> database.sync().remotePeers().toString().contains(text));
     }
 
     /** Waits until the two are connected. */
@@ -142,7 +134,7 @@ class PeerIdentityTest {
         Supplier<Optional<Value.Struct>> row = () -> observer.sync().remotePeers().stream()
                 .filter(peer -> peer.get("_id").equals(Value.of(remote.peerKey())))
                 .findFirst();
-        await(() -> row.get().isPresent());
+        Wait.until(() -> row.get().isPresent());
         return row.get().orElseThrow().get("role").equals(Value.of("server"));
     }
 
@@ -235,7 +227,7 @@ class PeerIdentityTest {
         assertThat(List.of(foreign, early, late)).noneMatch(rejected -> has(rejected, "secret"));
 
         service.logIn(late, PROVIDER, grant(Permissions.ALL, nowMs + 120_000)); // the clocks differ by two minutes
-        await(() -> has(late, "secret"));
+        Wait.until(() -> has(late, "secret"));
     }
 
     @Test
@@ -284,7 +276,7 @@ class PeerIdentityTest {
                                 byLogin.sync().listening().getFirst()));
         List<OpenDatabase> others = List.of(byKey, byLogin, dial(open(keyed), both), dial(loggedIn(PROVIDER), both));
         insert(both, "a");
-        await(() -> others.stream().allMatch(other -> has(other, "a")));
+        Wait.until(() -> others.stream().allMatch(other -> has(other, "a")));
 
         OpenDatabase developer = open(keyed);
         service.logIn(developer, Logins.DEVELOPMENT);
@@ -305,7 +297,7 @@ class PeerIdentityTest {
         connections.take();
 
         service.accept(device.peerKey(), grant(Permissions.ALL, System.currentTimeMillis()), 3_600);
-        await(() -> {
+        Wait.until(() -> {
             Login login = device.sync().logins().current(service.address);
             return login != null && login.left().toMinutes() > 1;
         });
@@ -334,7 +326,7 @@ class PeerIdentityTest {
         assertThat(has(device, "b")).isFalse();
 
         service.logIn(device, PROVIDER, grant(reading(List.of("b", "c")), System.currentTimeMillis()));
-        await(() -> has(device, "b"));
+        Wait.until(() -> has(device, "b"));
         insert(source, "d");
         assertFlows(source, device, "c");
         assertThat(has(device, "d")).isFalse();
@@ -350,7 +342,7 @@ class PeerIdentityTest {
         assertThat(has(device, "late")).isFalse();
 
         service.logIn(device, PROVIDER);
-        await(() -> has(device, "late"));
+        Wait.until(() -> has(device, "late"));
     }
 
     @Test

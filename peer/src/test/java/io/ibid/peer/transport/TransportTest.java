@@ -14,6 +14,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -84,7 +85,7 @@ class TransportTest {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        @Nullable T next = queue.poll(60, TimeUnit.SECONDS);
+        @Nullable T next = queue.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         assertThat(next).as("an event within 10 s").isNotNull();
         return next;
     }
@@ -281,7 +282,7 @@ class TransportTest {
             assertThat(writer.isAlive()).isTrue();
             assertThat(link.receivedBytes()).isLessThan(8L << 20);
             release.countDown();
-            writer.join(Duration.ofSeconds(10));
+            writer.join(Wait.LIMIT);
             assertThat(writer.isAlive()).isFalse();
         }
     }

@@ -51,6 +51,7 @@ import io.ibid.peer.transport.tls.Identity;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.Proof;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -76,12 +77,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Crosses every threshold of the transport, over loopback sockets. */
 @Tag("slow")
-@Timeout(300)
 class TransportThresholdTest {
     private static final SharedKey KEY = SharedKey.parse(TestKeys.shared(TestKeys.device()));
 
@@ -418,9 +417,7 @@ class TransportThresholdTest {
             asking.sync().start(List.of("127.0.0.1:0"), List.of());
             busy.sync().start(List.of(), asking.sync().listening());
             Consumer<Boolean> request = requests.take();
-            while (!busy.sync().remotePeers().toString().contains(asking.peerKey())) {
-                Thread.sleep(5);
-            }
+            Wait.until(() -> busy.sync().remotePeers().toString().contains(asking.peerKey()));
             for (int i = 0; i < 80; i++) { // a frame for each, while the other side has not decided
                 busy.subscribe("SELECT * FROM c" + i, Value.Struct.EMPTY);
                 Thread.sleep(2);
@@ -428,10 +425,8 @@ class TransportThresholdTest {
             asking.execute("INSERT INTO c79 DOCUMENTS ({'n': 1})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
                     .close();
             request.accept(true);
-            while (!asking.sync().remotePeers().stream()
-                    .anyMatch(row -> !row.get("last_commit_acked").equals(Value.of(0)))) {
-                Thread.sleep(5);
-            }
+            Wait.until(() -> asking.sync().remotePeers().stream()
+                    .anyMatch(row -> !row.get("last_commit_acked").equals(Value.of(0))));
             assertThat(requests).as("a second connection").isEmpty();
             try (Tuning.Scope impatient =
                             production.with(CONNECTION_APPROVAL_MS, 10).install();

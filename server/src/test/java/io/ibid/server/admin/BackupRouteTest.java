@@ -10,15 +10,14 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(120)
 public final class BackupRouteTest {
     private static final String PATH = "/api/v5/backup";
     private static final String GET =
@@ -41,9 +40,7 @@ public final class BackupRouteTest {
     }
 
     private static void awaitFreeSlot(RealServer server) throws InterruptedException {
-        while (status(server) != 200) {
-            Thread.sleep(20);
-        }
+        Wait.until(() -> status(server) == 200);
     }
 
     /** Retries, because the previous request keeps its slot for a moment after its response. */

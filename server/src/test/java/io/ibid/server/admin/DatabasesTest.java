@@ -19,23 +19,21 @@ import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.TestServer;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many databases in one server, through their routes. */
 @Tag("slow")
-@Timeout(60)
 final class DatabasesTest {
     private static final String SELECT = "SELECT * FROM notes";
 
@@ -116,12 +114,6 @@ final class DatabasesTest {
         }
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
-    }
-
     @Test
     void a_request_names_its_database_by_path_or_else_by_host_name() throws IOException {
         create("shop");
@@ -172,7 +164,7 @@ final class DatabasesTest {
                 OpenDatabase plain = device("shop", "");
                 OpenDatabase ofMain = device("demo", "")) {
             rows(plain, insert("of-device"));
-            await(() -> rows(byPath, SELECT).contains("of-device")
+            Wait.until(() -> rows(byPath, SELECT).contains("of-device")
                     && rows(plain, SELECT).contains("of-shop")
                     && rows(ofMain, SELECT).contains("of-demo"));
             assertThat(rows(plain, SELECT)).doesNotContain("of-demo");
@@ -185,9 +177,9 @@ final class DatabasesTest {
             assertThat(drop("shop")).startsWith("200");
             assertThat(data.resolve("shop")).doesNotExist();
             assertThat(run("/shop", SELECT)).startsWith("404");
-            await(() -> byPath.sync().remotePeers().toString().contains("404"));
+            Wait.until(() -> byPath.sync().remotePeers().toString().contains("404"));
             rows(ofMain, insert("after-the-drop"));
-            await(() -> run("", SELECT).contains("after-the-drop"));
+            Wait.until(() -> run("", SELECT).contains("after-the-drop"));
         }
         create("shop");
         assertThat(run("/shop", SELECT)).contains("\"items\":[]");

@@ -9,6 +9,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.server.Events;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
@@ -17,11 +18,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a data browser needs of DQL: keyset paging, and conflicts with their authors. */
-@Timeout(120)
 class DataBrowsingTest {
     private static RealServer server;
 
@@ -112,9 +111,7 @@ class DataBrowsingTest {
                     .isEqualTo("[{'found':[[['m','a.b'],['new','old']],[['shape'],[2,{'a':1}]]]}]");
             String authors = "SELECT a.peerKey, a.isLocal FROM cars AS c JOIN system:authors AS a"
                     + " ON ANY v IN conflicts(c)[0].`values` SATISFIES v.author = a._id END ORDER BY a.isLocal";
-            while (!items(authors).contains("false")) {
-                Thread.sleep(10);
-            }
+            Wait.until(() -> items(authors).contains("false"));
             assertThat(items(authors))
                     .isEqualTo("[{'isLocal':false,'peerKey':'%s'},{'isLocal':true,'peerKey':'%s'}]"
                             .formatted(device.peerKey(), server.database.peerKey()));

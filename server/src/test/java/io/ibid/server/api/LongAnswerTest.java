@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Value;
 import io.ibid.server.TestServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -14,7 +15,6 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -32,7 +32,7 @@ final class LongAnswerTest {
 
     @BeforeEach
     void open() {
-        server = new TestServer(directory, TestServer.limits(Duration.ofSeconds(5), 1, 8));
+        server = new TestServer(directory, TestServer.limits(Wait.LIMIT, 1, 8));
     }
 
     @AfterEach
@@ -89,10 +89,12 @@ final class LongAnswerTest {
     @Test
     void a_statement_ends_when_its_client_goes_away() throws Exception {
         try (Socket socket = send("WAIT")) {
-            assertThat(server.database.begun.await(5, TimeUnit.SECONDS)).isTrue();
+            assertThat(server.database.begun.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
             assertThat(socket.isConnected()).isTrue();
         }
-        assertThat(server.database.cancelled.await(2, TimeUnit.SECONDS)).isTrue();
+        assertThat(server.database.cancelled.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
+                .isTrue();
         assertThat(server.execute("ROWS 1 1").statusCode()).isEqualTo(200);
     }
 
@@ -100,7 +102,8 @@ final class LongAnswerTest {
     @Tag("slow")
     void a_statement_goes_on_while_its_client_waits() throws Exception {
         try (Socket socket = send("HOLD")) {
-            assertThat(server.database.begun.await(5, TimeUnit.SECONDS)).isTrue();
+            assertThat(server.database.begun.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .isTrue();
             Thread.sleep(700); // long enough to be watched
             server.database.released.countDown();
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
@@ -118,7 +121,7 @@ final class LongAnswerTest {
                 server.client.sendAsync(server.post("HOLD").build(), BodyHandlers.ofString());
         Thread.sleep(700);
         server.database.released.countDown();
-        assertThat(held.get(5, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
+        assertThat(held.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
         for (int i = 0; i < 10; i++) {
             assertThat(server.execute("ROWS 1 1").statusCode()).isEqualTo(200);
         }
@@ -127,7 +130,7 @@ final class LongAnswerTest {
     private Socket send(String statement) throws IOException {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(32 * 1024);
-        socket.setSoTimeout(10_000);
+        socket.setSoTimeout(Wait.LIMIT_MS);
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), server.endpoint.port()));
         String body = "{\"statement\":\"" + statement + "\"}";
         String request = "POST /api/v5/store/execute HTTP/1.1\r\nHost: a\r\nAuthorization: " + TestServer.KEY

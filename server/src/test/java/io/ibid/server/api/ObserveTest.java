@@ -15,14 +15,13 @@ import io.ibid.server.Events;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.TestServer;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Live queries as server-sent events. */
-@Timeout(120)
 public class ObserveTest {
     private static final String COUNT = "SELECT COUNT(*) AS n FROM cars";
     private static final String KEY = RealServer.KEY;
@@ -155,15 +154,16 @@ public class ObserveTest {
     }
 
     /** Opens a stream as soon as the previous one has been freed. */
-    private static Events awaitStream(RealServer server, String key) throws Exception {
-        while (true) {
-            Events events = new Events(server, key, COUNT);
-            if (events.response.statusCode() == 200) {
-                return events;
-            }
-            events.close();
-            Thread.sleep(50);
-        }
+    private static Events awaitStream(RealServer server, String key) {
+        return Wait.until(
+                () -> {
+                    Events events = new Events(server, key, COUNT);
+                    if (events.response.statusCode() != 200) {
+                        events.close();
+                    }
+                    return events;
+                },
+                events -> events.response.statusCode() == 200);
     }
 
     @Test

@@ -10,18 +10,16 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.server.RealServer;
 import io.ibid.server.TestServer;
+import io.ibid.testkit.Wait;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server asks two devices over real sockets. */
-@Timeout(300)
 final class RemoteExecuteTest {
     @TempDir
     Path directory;
@@ -35,11 +33,7 @@ final class RemoteExecuteTest {
         server = new RealServer(directory.resolve("server"));
         first = device("first");
         second = device("second");
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!haveMet()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(end);
-            Thread.sleep(20);
-        }
+        Wait.until(this::haveMet);
     }
 
     /** Whether the server shows both devices, and each of them the server. */
@@ -91,9 +85,7 @@ final class RemoteExecuteTest {
     void peer_access_has_the_subscriptions_and_permissions_of_a_connected_device() throws Exception {
         first.subscribe("SELECT * FROM cars WHERE color = 'red'", Value.Struct.EMPTY);
         String query = "SELECT * FROM system:peer_access WHERE _id = '" + first.peerKey() + "'";
-        while (!server.execute(query).body().contains("cars")) {
-            Thread.sleep(10);
-        }
+        Wait.until(() -> server.execute(query).body().contains("cars"));
 
         assertThat(server.execute(query).body())
                 .contains("\"is_local\":false", "\"read\":{\"everything\":true", "SELECT * FROM `cars` WHERE")

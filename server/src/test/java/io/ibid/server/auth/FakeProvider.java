@@ -1,6 +1,7 @@
 package io.ibid.server.auth;
 
 import com.sun.net.httpserver.HttpServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -13,7 +14,7 @@ import java.util.concurrent.Executors;
 
 /** An HTTP service on loopback that plays a webhook or an issuer. */
 final class FakeProvider implements AutoCloseable {
-    static final Duration TIMEOUT = Duration.ofSeconds(20);
+    static final Duration TIMEOUT = Wait.LIMIT;
 
     record Request(String path, String signature, String body) {}
 

@@ -14,12 +14,10 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The revocations that come with a login. No device here starts sync, so none can get them from a session. */
 @Tag("slow")
-@Timeout(120)
 final class LoginRevocationsTest {
     private final FakeProvider service = new FakeProvider();
 

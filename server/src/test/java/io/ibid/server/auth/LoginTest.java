@@ -31,12 +31,10 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Logins, the credentials that they yield, and how those end. */
 @Tag("slow")
-@Timeout(120)
 final class LoginTest {
     private static final String REVOCATIONS = "/api/v4/auth/revocations";
     private static final Headers DIRECT = WritableHeaders.create();

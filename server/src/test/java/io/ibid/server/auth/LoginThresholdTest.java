@@ -19,6 +19,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.testkit.Wait;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
@@ -26,10 +27,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Crosses every threshold of the server's side of a login. */
-@Timeout(120)
 final class LoginThresholdTest {
     private final ThresholdCoverage coverage = new ThresholdCoverage();
     private final Tuning production = Tuning.production().recordingTo(coverage);
@@ -78,9 +77,7 @@ final class LoginThresholdTest {
             Future<Identity> first = threads.submit(() -> webhook.authenticate("demo", "t"));
             arrived.acquire();
             Future<Identity> second = threads.submit(() -> webhook.authenticate("demo", "t"));
-            while (!coverage.gaps(PROVIDER_REQUESTS).isEmpty()) {
-                Thread.sleep(5);
-            }
+            Wait.until(() -> coverage.gaps(PROVIDER_REQUESTS).isEmpty());
             assertThat(service.requests).hasSize(1);
             released.release(2);
             assertThat(second.get()).isEqualTo(first.get());

@@ -21,9 +21,7 @@ import no.nav.security.mock.oauth2.MockOAuth2Server;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 final class OidcProviderTest {
     private final Tuning.Scope tuning =
             Tuning.production().with(OIDC_KEYS_FETCH_INTERVAL_MS, 1).install();

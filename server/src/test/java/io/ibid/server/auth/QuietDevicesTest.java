@@ -16,6 +16,7 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,13 +28,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** A server and restricted devices on real sockets, with logins of a few seconds. */
 @Tag("slow")
-@Timeout(120)
 final class QuietDevicesTest {
     private static final int LOGIN_SECONDS = 6;
 
@@ -129,7 +128,7 @@ final class QuietDevicesTest {
         List<OpenDatabase> peers = new ArrayList<>(devices);
         peers.add(server.database);
         for (OpenDatabase peer : peers) {
-            ShopFixture.await(() -> rows(peer, "SELECT * FROM orders").size() == 3
+            Wait.until(() -> rows(peer, "SELECT * FROM orders").size() == 3
                     && rows(peer, "SELECT * FROM menu").size() == 1);
         }
         findingsDuringRenewals(peers, 2); // each device describes itself to the server once it is connected
@@ -152,7 +151,7 @@ final class QuietDevicesTest {
                             ? new CompletableFuture<>()
                             : ditto.getAuth().login("token", "shops").thenRun(() -> {}));
             till.sync.start();
-            ShopFixture.await(() -> provider.requests.size() >= 2);
+            Wait.until(() -> provider.requests.size() >= 2);
             assertThat(warnings)
                     .first()
                     .asString()

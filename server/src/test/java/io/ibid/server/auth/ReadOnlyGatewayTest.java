@@ -1,6 +1,5 @@
 package io.ibid.server.auth;
 
-import static io.ibid.server.auth.ShopFixture.await;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,6 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.ibid.Ditto;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,13 +20,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 /** Three apps in a row that may only read the menu, of which only the first syncs with the server. */
 @Tag("slow")
-@Timeout(120)
 final class ReadOnlyGatewayTest {
     private static final String MENU = "SELECT _id, price FROM menu ORDER BY _id";
 
@@ -93,7 +91,7 @@ final class ReadOnlyGatewayTest {
 
     private void changeAtServer(String statement, Ditto receiver) {
         rows(server, statement);
-        await(() -> rows(receiver, MENU).equals(rows(server, MENU)));
+        Wait.until(() -> rows(receiver, MENU).equals(rows(server, MENU)));
     }
 
     @Test
@@ -114,7 +112,7 @@ final class ReadOnlyGatewayTest {
                         .isEmpty());
 
         rows(gateway, "UPDATE menu SET price = 0");
-        await(() -> rows(gateway, "SELECT * FROM system:sync_degradations").size() == 2);
+        Wait.until(() -> rows(gateway, "SELECT * FROM system:sync_degradations").size() == 2);
         assertThat(rows(kitchen, MENU)).containsExactly("{\"_id\":\"tea\",\"price\":3}");
         changeAtServer("UPDATE menu SET price = 5", kitchen);
     }
@@ -125,7 +123,7 @@ final class ReadOnlyGatewayTest {
         changeAtServer("INSERT INTO menu DOCUMENTS ({'_id': 'tea', 'price': 2})", till);
 
         String finding = "SELECT cause, message FROM system:sync_diagnosis WHERE message LIKE '%no server has signed%'";
-        await(() -> !rows(till, finding).isEmpty());
+        Wait.until(() -> !rows(till, finding).isEmpty());
         assertThat(rows(till, finding).getFirst()).contains("relay_not_permitted", "menu", "tea");
         assertThat(rows(gateway, finding)).isEmpty();
         assertThat(rows(kitchen, MENU)).isEmpty();

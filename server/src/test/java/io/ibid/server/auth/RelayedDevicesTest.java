@@ -15,21 +15,19 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.sync.PresenceJson;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three devices with restricted logins in a row, of which only the first is connected to the server. */
 @Tag("slow")
-@Timeout(120)
 final class RelayedDevicesTest {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String ASK_KITCHEN = "SYNC CONTEXT (PEERS WHERE deviceName = 'kitchen') SELECT * FROM notes";
@@ -107,24 +105,18 @@ final class RelayedDevicesTest {
                         .toList());
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) {
-            Thread.sleep(50);
-        }
-    }
-
     @Test
     void a_device_without_small_peer_info_is_reported_neither_by_itself_nor_by_others() throws Exception {
         String tillAddress = till.sync().listening().getFirst();
         device("private tablet", List.of(tillAddress), false);
         device("private phone", List.of(tillAddress, server.uri("").toString()), false);
-        await(() -> gateway.mesh().graph().others().stream()
+        Wait.until(() -> gateway.mesh().graph().others().stream()
                         .filter(member -> member.description() != null)
                         .count()
                 == 4);
         OpenDatabase later = device("later", List.of(tillAddress));
 
-        await(() -> summary(later).startsWith("later, relayed")
+        Wait.until(() -> summary(later).startsWith("later, relayed")
                 && summary(devices.get(4)).contains("connected"));
 
         assertThat(get("/api/v5/mesh").findValuesAsText("deviceName")).noneMatch(name -> name.contains("private"));
@@ -134,7 +126,7 @@ final class RelayedDevicesTest {
 
     @Test
     void the_server_shows_and_queries_them_and_they_see_each_others_identity() throws Exception {
-        await(() -> summary(kitchen).equals("kitchen, relayed, 3, 3, user of kitchen"));
+        Wait.until(() -> summary(kitchen).equals("kitchen, relayed, 3, 3, user of kitchen"));
         assertThat(summary(gateway)).isEqualTo("gateway, connected, 1, 1, user of gateway");
         assertThat(summary(server.database)).endsWith("self, 0, 0, null");
         JsonNode links = get("/api/v5/mesh").path("links");
@@ -145,7 +137,7 @@ final class RelayedDevicesTest {
         assertThat(shown.path("isConnectedToDittoServer").asBoolean()).isFalse();
         assertThat(get("/presence").toString()).doesNotContain("WebSocket");
 
-        await(() -> PresenceJson.others(kitchen.mesh().graph(), key -> Value.Struct.EMPTY).stream()
+        Wait.until(() -> PresenceJson.others(kitchen.mesh().graph(), key -> Value.Struct.EMPTY).stream()
                 .map(PresenceJson::peer)
                 .anyMatch(json -> json.contains("\"isConnectedToDittoServer\":true")
                         && json.contains("\"identityServiceMetadata\":{\"shop\":\"gateway\"}")));
@@ -164,14 +156,14 @@ final class RelayedDevicesTest {
                 .close();
         assertThat(server.ask("v5", ASK_KITCHEN, "{}").body()).contains("of kitchen");
         try (RemoteQueryCall call = gateway.remoteQueries().send(ASK_KITCHEN, Value.Struct.EMPTY, false, 1 << 20)) {
-            assertThat(call.await(60_000)).isTrue();
+            assertThat(call.await(Wait.LIMIT_MS)).isTrue();
             assertThat(((RemoteResponse.Failed) call.responses().getFirst().response()).description())
                     .contains("remoteQuery", "user of gateway");
         }
 
         gateway.sync().stop();
-        await(() -> summary(gateway).contains("offline, null, null"));
-        await(() -> get("/api/v5/mesh").path("links").isEmpty());
+        Wait.until(() -> summary(gateway).contains("offline, null, null"));
+        Wait.until(() -> get("/api/v5/mesh").path("links").isEmpty());
         assertThat(server.ask("v5", ASK_KITCHEN, "{}").body()).startsWith("{\"result\":[]");
     }
 }

@@ -15,6 +15,7 @@ import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.server.RealServer;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -22,18 +23,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Applications log in through the public SDK, at a server with a webhook and a certificate of its own CA. */
 @Tag("slow")
-@Timeout(90)
 final class SdkLoginTest {
     private static final DittoAuthenticationProvider SHOPS = DittoAuthenticationProvider.custom("shops");
 
@@ -87,12 +85,6 @@ final class SdkLoginTest {
         return ditto.store.execute("SELECT * FROM orders").getItems().size() == count;
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
-    }
-
     @Test
     void an_untrusted_server_and_a_rejected_token_are_reported() {
         try (Ditto distrustful = app("distrustful", null)) {
@@ -119,7 +111,7 @@ final class SdkLoginTest {
                 Ditto kitchen = app("kitchen", ca)) {
             assertThat(logIn(kitchen).clientInfoJson()).isEqualTo("{\"hello\":1}");
             till.getSync().start();
-            await(() -> hasOrders(till, 1));
+            Wait.until(() -> hasOrders(till, 1));
         }
         server.http.close();
 
@@ -142,7 +134,7 @@ final class SdkLoginTest {
             kitchen.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));
             till.getSync().start();
             kitchen.getSync().start();
-            await(() -> hasOrders(kitchen, 1));
+            Wait.until(() -> hasOrders(kitchen, 1));
 
             String north = "{\"shop\":\"north\"}";
             assertThat(asked).containsOnly(north);
@@ -154,7 +146,7 @@ final class SdkLoginTest {
 
             kitchen.getAuth().logout();
             assertThat(kitchen.getAuth().getStatus().isAuthenticated()).isFalse();
-            await(() -> till.getPresence().getGraph().getRemotePeers().isEmpty());
+            Wait.until(() -> till.getPresence().getGraph().getRemotePeers().isEmpty());
         }
     }
 }

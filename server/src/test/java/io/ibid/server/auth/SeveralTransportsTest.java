@@ -18,6 +18,7 @@ import io.ibid.peer.transport.tls.Pem;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.server.RealServer;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -38,18 +39,15 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TCP, WebSockets between small peers, and a server, through the public SDK. */
 @Tag("slow")
-@Timeout(120)
 final class SeveralTransportsTest {
     private static final String KEY = SharedKey.generatePem();
     private static final String LOOPBACK = "127.0.0.1";
@@ -109,14 +107,8 @@ final class SeveralTransportsTest {
         return ditto.store.execute(query).getItems().size();
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
-    }
-
     private static void awaitPeer(Ditto ditto, String condition) throws InterruptedException {
-        await(() -> count(ditto, "SELECT * FROM system:sync_peers WHERE " + condition) > 0);
+        Wait.until(() -> count(ditto, "SELECT * FROM system:sync_peers WHERE " + condition) > 0);
     }
 
     @Test
@@ -146,7 +138,7 @@ final class SeveralTransportsTest {
                 new DittoConfig.Builder("demo").smallPeersOnlyConnect(KEY).serverCaFile(ca));
         kitchen.updateTransportConfig(config -> config.connect().addTcpServers(LOOPBACK + ":" + port));
         dial(kitchen, url);
-        await(() -> count(kitchen, "SELECT * FROM orders") == 4);
+        Wait.until(() -> count(kitchen, "SELECT * FROM orders") == 4);
         awaitPeer(kitchen, "transport = 'websocket' AND received > 320000");
 
         int orders = 4;
@@ -163,7 +155,7 @@ final class SeveralTransportsTest {
             awaitPeer(kitchen, link);
             till.store.execute("INSERT INTO orders DOCUMENTS ({'text': 'tea'})");
             int expected = ++orders;
-            await(() -> count(kitchen, "SELECT * FROM orders") == expected);
+            Wait.until(() -> count(kitchen, "SELECT * FROM orders") == expected);
             awaitPeer(kitchen, link + " AND received > 320000 AND received < 420000");
         }
     }
@@ -184,7 +176,7 @@ final class SeveralTransportsTest {
         dial(keyless, url);
 
         for (Ditto peer : List.of(keylessListener, otherKey, keyless)) {
-            await(() -> count(peer, "SELECT * FROM orders") == 1);
+            Wait.until(() -> count(peer, "SELECT * FROM orders") == 1);
         }
         assertThat(count(keylessListener, "SELECT * FROM system:sync_diagnosis"))
                 .isZero();
@@ -206,7 +198,7 @@ final class SeveralTransportsTest {
         Ditto keyless = peer("keyless", null);
         List.of(sameKey, otherKey, keyless).forEach(peer -> dial(peer, "ws://" + LOOPBACK + ":" + port));
 
-        await(() -> count(sameKey, "SELECT * FROM orders") == 1);
+        Wait.until(() -> count(sameKey, "SELECT * FROM orders") == 1);
         awaitPeer(otherKey, "last_error LIKE '%shared key%'");
         awaitPeer(keyless, "last_error LIKE '%token%'");
         assertThat(List.of(otherKey, keyless)).allMatch(peer -> count(peer, "SELECT * FROM orders") == 0);
@@ -242,10 +234,10 @@ final class SeveralTransportsTest {
         Ditto stranger = peer("stranger", null);
         dial(stranger, url);
         awaitPeer(stranger, "last_error LIKE '%only peers with a certificate%'");
-        await(() -> server.execute("SELECT * FROM orders").body().contains("north"));
+        Wait.until(() -> server.execute("SELECT * FROM orders").body().contains("north"));
         Ditto office = device("office", "north", server.http.port(), service);
         office.sync.start();
-        await(() -> count(office, "SELECT * FROM orders") == 1);
+        Wait.until(() -> count(office, "SELECT * FROM orders") == 1);
         assertThat(office.getStore()
                         .fetchAttachment(attachment.getToken())
                         .toCompletableFuture()
@@ -256,7 +248,7 @@ final class SeveralTransportsTest {
                 .isEqualTo(receipt);
 
         office.store.execute("UPDATE orders SET paid = true");
-        await(() -> count(till, "SELECT * FROM orders WHERE paid = true") == 1);
+        Wait.until(() -> count(till, "SELECT * FROM orders WHERE paid = true") == 1);
         assertThat(count(carrier, "SELECT * FROM orders")).isEqualTo(1);
         assertThat(count(visitor, "SELECT * FROM orders")).isEqualTo(1);
         assertThat(server.execute("SELECT * FROM orders").body()).doesNotContain("south");

@@ -1,12 +1,12 @@
 package io.ibid.server.auth;
 
-import static io.ibid.server.auth.ShopFixture.await;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
 import io.ibid.DittoQueryResult;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,14 +16,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A till's undelivered work, through the public SDK and with a real server. Its users may read the menu, and write one shop's orders. */
 @Tag("slow")
-@Timeout(60)
 final class SharedTillTest {
     @TempDir
     Path folder;
@@ -40,7 +38,7 @@ final class SharedTillTest {
         open();
         logIn("ann", "north");
         till.sync.start();
-        await(() -> rows(till, "SELECT * FROM menu").size() == 2);
+        Wait.until(() -> rows(till, "SELECT * FROM menu").size() == 2);
     }
 
     @AfterEach
@@ -89,7 +87,7 @@ final class SharedTillTest {
     }
 
     private void awaitUndelivered(String... expected) {
-        await(() -> undelivered().equals(List.of(expected)));
+        Wait.until(() -> undelivered().equals(List.of(expected)));
     }
 
     @ParameterizedTest
@@ -133,13 +131,13 @@ final class SharedTillTest {
 
         rows(till, "EVICT FROM menu WHERE price = 1");
         rows(till, "EVICT FROM menu WHERE _id = 'pie'");
-        await(() -> rows(till, "SELECT price FROM menu").equals(List.of("{\"price\":4}", "{\"price\":2}")));
+        Wait.until(() -> rows(till, "SELECT price FROM menu").equals(List.of("{\"price\":4}", "{\"price\":2}")));
         assertThat(undelivered()).containsExactly("change,hidden,permissionDenied,ann");
         assertThat(later).isNotDone();
 
         rows(till, "EVICT FROM menu WHERE _id IN ('soup', 'tea')");
         later.join();
-        await(() -> observed.get() == 2);
+        Wait.until(() -> observed.get() == 2);
 
         assertThat(undelivered()).isEmpty();
         assertThat(rows(till, "SELECT * FROM system:sync_degradations")).isEmpty();

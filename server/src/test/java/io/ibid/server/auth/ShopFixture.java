@@ -11,6 +11,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /**
  * Writes the folders of a till and its server for {@link StoredShopTest}. The till holds a login of 68 years, a refused UPDATE, a refused
@@ -64,13 +64,13 @@ final class ShopFixture {
         }
         till.sync.registerSubscription("SELECT * FROM menu");
         till.sync.start();
-        await(() -> rows(till, "SELECT * FROM menu").size() == 2);
+        Wait.until(() -> rows(till, "SELECT * FROM menu").size() == 2);
         rows(till, "UPDATE menu SET price = 1 WHERE _id = 'tea'");
         rows(till, "DELETE FROM menu WHERE _id = 'pie'");
-        await(() -> rows(till, "SELECT * FROM system:sync_degradations").size() == 2);
+        Wait.until(() -> rows(till, "SELECT * FROM system:sync_degradations").size() == 2);
         rows(till, "ALTER SYSTEM SET initial_sync = 'PROGRESSIVE'");
         till.sync.registerSubscription("SELECT * FROM products");
-        await(() -> !rows(till, "SELECT _id FROM products LIMIT 1").isEmpty());
+        Wait.until(() -> !rows(till, "SELECT _id FROM products LIMIT 1").isEmpty());
         till.sync.stop();
         if (rows(till, "SELECT _id FROM products").size() == PRODUCTS) {
             throw new AssertionError("the backfill has ended before it could be interrupted; run this again");
@@ -143,17 +143,6 @@ final class ShopFixture {
     static List<String> rows(RealServer server, String statement) {
         try (Execution result = server.database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
             return result.rest().stream().map(row -> Json.write(row.value())).toList();
-        }
-    }
-
-    /** Waits without a limit of its own; a test's timeout interrupts it. */
-    static void await(BooleanSupplier condition) {
-        while (!condition.getAsBoolean()) {
-            try {
-                Thread.sleep(2);
-            } catch (InterruptedException e) {
-                throw new AssertionError(e);
-            }
         }
     }
 }

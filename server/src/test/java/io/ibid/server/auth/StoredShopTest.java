@@ -3,7 +3,6 @@ package io.ibid.server.auth;
 import static io.ibid.server.auth.ShopFixture.PRODUCTS;
 import static io.ibid.server.auth.ShopFixture.SERVER;
 import static io.ibid.server.auth.ShopFixture.TILL;
-import static io.ibid.server.auth.ShopFixture.await;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +14,7 @@ import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,6 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -34,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
  * unpacked folder is a copy, so the store treats it as restored from a backup.
  */
 @Tag("slow")
-@Timeout(120)
 final class StoredShopTest {
     private static final String REFUSED = "SELECT document_id FROM system:sync_degradations ORDER BY document_id";
     private static final String RETAINED = "SELECT _id, documents FROM system:unsynced_evictions";
@@ -78,8 +76,8 @@ final class StoredShopTest {
             till.sync.registerSubscription("SELECT * FROM products");
             till.sync.start();
 
-            await(() -> rows(till, "SELECT _id FROM products").size() == PRODUCTS);
-            await(() -> rows(server, "SELECT _id FROM orders").size() == 2
+            Wait.until(() -> rows(till, "SELECT _id FROM products").size() == PRODUCTS);
+            Wait.until(() -> rows(server, "SELECT _id FROM orders").size() == 2
                     && rows(till, RETAINED).isEmpty());
             assertPhotoArrives(server, "visible");
             assertThat(provider.requests).isEmpty();
@@ -87,7 +85,7 @@ final class StoredShopTest {
                     .containsExactly("{\"price\":4}", "{\"price\":2}");
 
             ShopFixture.logIn(till);
-            await(() -> rows(server, "SELECT price FROM menu").equals(List.of("{\"price\":1}"))
+            Wait.until(() -> rows(server, "SELECT price FROM menu").equals(List.of("{\"price\":1}"))
                     && rows(till, REFUSED).isEmpty());
         }
         assertFoldersPassTheCheck();
@@ -111,7 +109,7 @@ final class StoredShopTest {
         Value.Struct row = (Value.Struct) Json.parse(rows(server, query).getFirst());
         AttachmentId id = AttachmentId.parse(((Value.Text) ((Value.Struct) row.get("photo")).get("id")).value());
         byte[] expected = ShopFixture.photoOf(order);
-        await(() -> {
+        Wait.until(() -> {
             Optional<HeldContent> found = server.database.attachments().find(id);
             found.ifPresent(HeldContent::close);
             return found.isPresent();

@@ -1,6 +1,5 @@
 package io.ibid.server.auth;
 
-import static io.ibid.server.auth.ShopFixture.await;
 import static io.ibid.server.auth.ShopFixture.logIn;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static io.ibid.server.auth.ShopFixture.url;
@@ -10,6 +9,7 @@ import io.ibid.Ditto;
 import io.ibid.DittoAttachment;
 import io.ibid.DittoQueryResult;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,12 +22,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A till's photos reach a real server although their orders leave the till, through the public SDK. */
 @Tag("slow")
-@Timeout(120)
 class UndeliveredPhotosTest {
     private static final List<Integer> LENGTHS = List.of(20_000, 300_000, 3_000_000);
     private static final String NOTE = "a note on a northern order";
@@ -83,7 +81,7 @@ class UndeliveredPhotosTest {
                 till.sync.start();
                 till.getSync().whenSyncedToServer(commit).toCompletableFuture().join();
                 assertHasAllPhotos(server);
-                await(() ->
+                Wait.until(() ->
                         rows(till, "SELECT * FROM system:unsynced_evictions").isEmpty());
             }
         }
@@ -147,7 +145,7 @@ class UndeliveredPhotosTest {
                 till.sync.start();
                 till.getSync().whenSyncedToServer(commit).toCompletableFuture().join();
                 assertHasAllPhotos(server);
-                await(() -> !tillHolds(NOTE) && !tillHolds(PIXELS));
+                Wait.until(() -> !tillHolds(NOTE) && !tillHolds(PIXELS));
             }
             assertThat(tillHolds(NOTE) || tillHolds(PIXELS)).isFalse();
         }

@@ -14,9 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(60)
 final class WebhookProviderTest {
     private static final String VALID = "'userID':'ann','expirationSeconds':60,'permissions':{}";
 

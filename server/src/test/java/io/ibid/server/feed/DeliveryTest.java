@@ -10,6 +10,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.server.routing.Role;
+import io.ibid.testkit.Wait;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -25,12 +26,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Feeds of a real database to a scripted sink. */
 @Tag("slow")
-@Timeout(120)
 class DeliveryTest {
 
     private interface Script {
@@ -118,7 +117,7 @@ class DeliveryTest {
             define(database, "f");
             insert(database);
             try (Feeds feeds = deliver(database)) {
-                assertThat(confirmed.poll(60, TimeUnit.SECONDS)).contains("upsert");
+                assertThat(confirmed.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).contains("upsert");
             }
         }
     }
@@ -133,7 +132,7 @@ class DeliveryTest {
         try (OpenDatabase database = open("copy")) {
             database.attachments().add(new ByteArrayInputStream(new byte[] {1})).close();
             try (Feeds feeds = deliver(database)) {
-                assertThat(confirmed.poll(60, TimeUnit.SECONDS)).contains("requeryRequired");
+                assertThat(confirmed.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).contains("requeryRequired");
             }
         }
     }
@@ -160,7 +159,7 @@ class DeliveryTest {
                     for (int i = 0; i < count; i++) {
                         confirmed.take();
                     }
-                    CompletableFuture.runAsync(feeds::close).get(60, TimeUnit.SECONDS);
+                    CompletableFuture.runAsync(feeds::close).get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
                 } finally {
                     stopped.complete(true);
                 }

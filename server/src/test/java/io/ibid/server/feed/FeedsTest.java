@@ -14,6 +14,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -28,7 +29,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import javax.crypto.Mac;
@@ -37,12 +37,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Feeds of a real server to webhooks on loopback. */
 @Tag("slow")
-@Timeout(120)
 class FeedsTest {
     private static final String SECRET = "c2VjcmV0LW9mLXRoZS1mZWVk";
 
@@ -138,15 +136,8 @@ class FeedsTest {
                 .toList();
     }
 
-    /** The test's timeout bounds it. */
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(10);
-        }
-    }
-
     private void awaitIdle(String name) throws InterruptedException {
-        await(() -> get("/api/v5/feeds/" + name).matches(".*\"lagEvents\":0,.*\"state\":\"streaming\".*"));
+        Wait.until(() -> get("/api/v5/feeds/" + name).matches(".*\"lagEvents\":0,.*\"state\":\"streaming\".*"));
     }
 
     private static String signature(Posted request, String secret) throws Exception {
@@ -172,7 +163,7 @@ class FeedsTest {
                             ExecuteOptions.STANDARD)
                     .close();
             device.sync().start(List.of(), server.database.sync().listening());
-            await(() -> events("fast").size() == 4);
+            Wait.until(() -> events("fast").size() == 4);
         }
 
         String head = ",'type':'documentChanged','collection':'cars','change':{'method':";
@@ -231,7 +222,7 @@ class FeedsTest {
             script = request -> request.path.equals("/f") ? 302 : 204;
             create("f", "", "'secret':'" + SECRET + "',");
             insert(0, 3);
-            await(() -> tuning.coverage().wasCrossed(FEED_BACKOFF_MS));
+            Wait.until(() -> tuning.coverage().wasCrossed(FEED_BACKOFF_MS));
             assertThat(get("/api/v5/feeds/f"))
                     .contains("\"state\":\"failing\"", "HTTP status 302, and redirects", "\"lagEvents\":3");
             assertThat(get("/metrics")).contains("ibid_server_feed_failing{database=\"demo\",feed=\"f\"} 1");
@@ -257,7 +248,7 @@ class FeedsTest {
             };
             create("f", "", "");
             insert(0, 1);
-            await(() -> status("f", "error").equals(Value.of("the webhook did not respond within 50 ms")));
+            Wait.until(() -> status("f", "error").equals(Value.of("the webhook did not respond within 50 ms")));
         }
     }
 
@@ -268,7 +259,7 @@ class FeedsTest {
         insert(0, 5);
         insert(5, 50);
         insert(50, 51);
-        await(() -> status("f", "state").equals(Value.of("failing")));
+        Wait.until(() -> status("f", "state").equals(Value.of("failing")));
         script = request -> request.event().startsWith("{'txnId':1,") ? 503 : 204;
         awaitIdle("f");
 
@@ -283,7 +274,7 @@ class FeedsTest {
         insert(0, 60);
         script = request -> accepted.size() < 20 ? 204 : 503;
         create("f", "'backfill':true,'retentionBytes':4096,", "");
-        await(() -> status("f", "state").equals(Value.of("failing")));
+        Wait.until(() -> status("f", "state").equals(Value.of("failing")));
         server.close();
         script = request -> 204;
         server = new RealServer(folder);
@@ -327,12 +318,12 @@ class FeedsTest {
                 "/shop/api/v5/store/execute",
                 RealServer.KEY,
                 RealServer.body("INSERT INTO toys DOCUMENTS ({'_id':1})", "{}"));
-        await(() -> !events("f").isEmpty());
+        Wait.until(() -> !events("f").isEmpty());
         assertThat(events("f")).singleElement().asString().contains("'collection':'toys'");
         assertThat(server.call("GET", "/api/v5/feeds/f", null).statusCode()).isEqualTo(404);
 
         server.call("DELETE", "/api/v5/databases/shop", null);
-        await(() -> Thread.getAllStackTraces().keySet().stream()
+        Wait.until(() -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().equals("ibid-shop-feed-f")));
     }
 

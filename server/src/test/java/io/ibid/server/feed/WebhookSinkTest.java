@@ -18,11 +18,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** A webhook that closes its connections. */
 @Tag("slow")
-@Timeout(120)
 class WebhookSinkTest {
     private static final List<FeedEvent> EVENT = List.of(FeedEvent.requeryRequired(1, 0));
 

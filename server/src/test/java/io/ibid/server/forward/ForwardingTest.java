@@ -1,7 +1,6 @@
 package io.ibid.server.forward;
 
 import static io.ibid.server.RealServer.KEY;
-import static io.ibid.server.forward.FakeCluster.await;
 import static io.ibid.server.forward.FakeCluster.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -17,6 +16,7 @@ import io.ibid.server.filter.TrafficPolicy;
 import io.ibid.server.forward.FakeCluster.Node;
 import io.ibid.server.http.Limits;
 import io.ibid.server.tls.ClusterTls;
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -46,14 +46,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Every kind of request works through a server that does not lead. */
 @Tag("slow")
-@Timeout(300)
 class ForwardingTest {
     private static Tuning.Scope patient;
     private static FakeCluster cluster;
@@ -193,10 +191,10 @@ class ForwardingTest {
             front.execute("INSERT INTO live DOCUMENTS ({'_id': 'seen'})");
             assertThat(events.lines().anyMatch(line -> line.contains("seen"))).isTrue();
         }
-        await(
+        Wait.until(
                 "the end of the stream on the leader",
                 () -> leader.get("/metrics").body().contains("route=\"/api/v5/store/observe\""));
-        await(
+        Wait.until(
                 "the end of the forwarded connection",
                 () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
     }

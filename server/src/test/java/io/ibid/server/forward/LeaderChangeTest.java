@@ -8,7 +8,6 @@ import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
 import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
 import static io.ibid.core.threshold.ServerThreshold.HTTP_TRANSFERS;
 import static io.ibid.server.RealServer.KEY;
-import static io.ibid.server.forward.FakeCluster.await;
 import static io.ibid.server.forward.FakeCluster.count;
 import static io.ibid.server.forward.FakeCluster.field;
 import static java.nio.charset.StandardCharsets.UTF_8;
@@ -38,6 +37,7 @@ import io.ibid.server.forward.FakeCluster.Node;
 import io.ibid.server.routing.Role;
 import io.ibid.server.routing.Route;
 import io.ibid.server.tls.ClusterTls;
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -62,14 +62,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What clients and devices see when a leader is missing, mistaken, paused or replaced. */
 @Tag("slow")
-@Timeout(300)
 class LeaderChangeTest {
     private static final String INSERT = "INSERT INTO orders DOCUMENTS ({'n': 1})";
     private static final String SELECT = "SELECT * FROM orders";
@@ -125,7 +123,7 @@ class LeaderChangeTest {
     /** Leaves one idle connection to the leader, since a new one would wait in its handshake. */
     private void openConnection() throws InterruptedException {
         assertThat(front.execute(SELECT).statusCode()).isEqualTo(200);
-        await(
+        Wait.until(
                 "the connection's return to the pool",
                 () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
     }
@@ -165,7 +163,7 @@ class LeaderChangeTest {
         cluster.lead("demo", null);
         front.believedLeader = leader;
         CompletableFuture<HttpResponse<String>> large = front.begin(INSERT + " ".repeat(100_000));
-        await("two refused attempts", () -> leader.link.accepted.get() >= 2);
+        Wait.until("two refused attempts", () -> leader.link.accepted.get() >= 2);
         cluster.lead("demo", leader);
         assertThat(large.join().statusCode()).isEqualTo(200);
         assertThat(orders()).isEqualTo(1);
@@ -194,7 +192,7 @@ class LeaderChangeTest {
         openConnection();
         leader.link.holdsResponses = true;
         CompletableFuture<HttpResponse<String>> write = front.begin(INSERT);
-        await("the write", () -> orders() == 1);
+        Wait.until("the write", () -> orders() == 1);
         leader.link.cut();
         assertUnknown(write.join());
         assertThat(orders()).isEqualTo(1);
@@ -211,7 +209,7 @@ class LeaderChangeTest {
             MemberResponse.read(connection.reader()).body(connection.reader()).readAllBytes();
             assertThat(connection.isStale()).isFalse();
             leader.link.cut();
-            await("the end of the connection", connection::isStale);
+            Wait.until("the end of the connection", connection::isStale);
         }
     }
 
@@ -234,10 +232,10 @@ class LeaderChangeTest {
             openConnection();
             leader.link.holdsRequests = true;
             CompletableFuture<HttpResponse<String>> sent = front.begin(statement);
-            await("the request", () -> leader.link.hasHeldRequest);
+            Wait.until("the request", () -> leader.link.hasHeldRequest);
             int connections = leader.link.accepted.get();
             CompletableFuture<HttpResponse<String>> unsent = front.begin(INSERT);
-            await("a handshake", () -> leader.link.accepted.get() > connections);
+            Wait.until("a handshake", () -> leader.link.accepted.get() > connections);
             cluster.lead("demo", front);
             if (statement.equals(INSERT)) {
                 assertUnknown(sent.join());
@@ -277,7 +275,7 @@ class LeaderChangeTest {
         try (Tuning.Scope scope = with(FORMER_LEADER_SILENCE_MS, 60_000)) {
             for (Runnable change : changes) {
                 int before = acknowledged.get();
-                await("more writes", () -> acknowledged.get() > before + 10);
+                Wait.until("more writes", () -> acknowledged.get() > before + 10);
                 change.run();
             }
             for (Thread thread : writers) {
@@ -294,7 +292,7 @@ class LeaderChangeTest {
         CompletableFuture<HttpResponse<String>> imported = front.send(front.request("/api/v5/import?endless", KEY)
                 .header("Accept", accepted)
                 .POST(BodyPublishers.ofString("first")));
-        await("its first commit", () -> count(cluster.database("demo"), "lines") == 1);
+        Wait.until("its first commit", () -> count(cluster.database("demo"), "lines") == 1);
         try (Tuning.Scope scope = with(LEADER_RELEASE_MS, 0)) {
             leader.member.release("demo");
         }
@@ -402,16 +400,16 @@ class LeaderChangeTest {
             front.execute("INSERT INTO orders DOCUMENTS ({'large': '"
                     + new BigInteger(1_000_000, new Random(1)).toString(16) + "'})");
             device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
-            await("sync through the forwarder", () -> orders() == 2 && count(device, "orders") == 2);
+            Wait.until("sync through the forwarder", () -> orders() == 2 && count(device, "orders") == 2);
 
             leader.link.holdsRequests = true;
             leader.link.holdsResponses = true;
             cluster.lead("demo", front);
             device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD).close();
-            await(
+            Wait.until(
                     "the end of the tunnel",
                     () -> front.get("/metrics").body().contains("ibid_cluster_forwarded_connections 0"));
-            await("sync with the new leader", () -> orders() == 3);
+            Wait.until("sync with the new leader", () -> orders() == 3);
         }
     }
 
@@ -424,7 +422,7 @@ class LeaderChangeTest {
                 device.execute(INSERT, Value.Struct.EMPTY, ExecuteOptions.STANDARD)
                         .close();
                 connect(device, entry.member.url());
-                await("the device's write", () -> count(cluster.database("shop"), "orders") == before + 1);
+                Wait.until("the device's write", () -> count(cluster.database("shop"), "orders") == before + 1);
             }
         }
         assertThat(orders()).isZero();
@@ -448,7 +446,7 @@ class LeaderChangeTest {
                         .formatted(Logins.DEVELOPMENT, challenge, device.sign(challenge), device.peerKey);
         assertThat(front.call("POST", "/_ditto/auth/login", login).statusCode()).isEqualTo(200);
         assertThat(front.call("POST", "/_ditto/auth/login", login).statusCode()).isEqualTo(401);
-        await("the next millisecond", () -> System.currentTimeMillis() > issuedBy);
+        Wait.until("the next millisecond", () -> System.currentTimeMillis() > issuedBy);
         cluster.lead("demo", front);
         assertThat(front.call("POST", "/_ditto/auth/login", login).statusCode()).isEqualTo(503);
     }
@@ -473,11 +471,12 @@ class LeaderChangeTest {
         }
         openConnection();
         assertThat(front.execute(SELECT + " ".repeat(100_000)).statusCode()).isEqualTo(200);
-        await(
+        Wait.until(
                 "a look at the idle connection",
                 () -> !coverage.gaps(IDLE_MEMBER_CONNECTION_MS).toString().contains("never asked"));
         try (Tuning.Scope scope = with(IDLE_MEMBER_CONNECTION_MS, 0)) {
-            await("its expiry", () -> coverage.gaps(IDLE_MEMBER_CONNECTION_MS).isEmpty());
+            Wait.until(
+                    "its expiry", () -> coverage.gaps(IDLE_MEMBER_CONNECTION_MS).isEmpty());
         }
 
         leader.link.holdsRequests = true;
@@ -489,14 +488,14 @@ class LeaderChangeTest {
         }
         int connections = leader.link.accepted.get();
         CompletableFuture<HttpResponse<String>> read = front.begin(SELECT);
-        await("a handshake", () -> leader.link.accepted.get() > connections);
+        Wait.until("a handshake", () -> leader.link.accepted.get() > connections);
         try (Tuning.Scope scope = FakeCluster.patient()
                 .with(LEADER_RELEASE_MS, 0)
                 .with(FORMER_LEADER_SILENCE_MS, 60_000)
                 .recordingTo(coverage)
                 .install()) {
             cluster.lead("demo", front);
-            await(
+            Wait.until(
                     "a look at the silent server",
                     () -> !coverage.gaps(FORMER_LEADER_SILENCE_MS).toString().contains("never asked"));
         }

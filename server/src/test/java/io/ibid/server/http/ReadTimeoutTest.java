@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.ibid.server.TestServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -40,7 +41,7 @@ final class ReadTimeoutTest {
     void open() {
         log.start();
         webServerLog().addAppender(log);
-        server = new TestServer(directory, TestServer.limits(SILENCE, Duration.ofSeconds(20), 4, 8));
+        server = new TestServer(directory, TestServer.limits(SILENCE, Wait.LIMIT, 4, 8));
     }
 
     @AfterEach
@@ -55,7 +56,7 @@ final class ReadTimeoutTest {
 
     private Socket send(String part) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.endpoint.port());
-        socket.setSoTimeout(20_000);
+        socket.setSoTimeout(Wait.LIMIT_MS);
         socket.getOutputStream().write(part.getBytes(StandardCharsets.UTF_8));
         return socket;
     }
@@ -84,12 +85,10 @@ final class ReadTimeoutTest {
 
     @Test
     void a_header_that_trickles_in_is_not_waited_for_longer() throws Exception {
-        long begin = System.nanoTime();
+
         try (Socket socket = send("GET /health HTTP/1.1\r\nHost: a\r\nX-Slow: ")) {
             socket.setSoTimeout(100);
-            while (!isClosed(socket)) {
-                assertThat(Duration.ofNanos(System.nanoTime() - begin)).isLessThan(Duration.ofSeconds(20));
-            }
+            Wait.until(() -> isClosed(socket));
         }
     }
 

@@ -3,6 +3,7 @@ package io.ibid.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.server.TestServer;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -43,7 +44,7 @@ final class RequestTest {
     }
 
     private HttpRequest.Builder bare(String path) {
-        return HttpRequest.newBuilder(server.uri(path)).timeout(Duration.ofSeconds(20));
+        return HttpRequest.newBuilder(server.uri(path)).timeout(Wait.LIMIT);
     }
 
     @Test
@@ -258,7 +259,7 @@ final class RequestTest {
     /** Sends bytes and reads until the server closes. */
     private String raw(String request) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.endpoint.port())) {
-            socket.setSoTimeout(10_000);
+            socket.setSoTimeout(Wait.LIMIT_MS);
             socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }

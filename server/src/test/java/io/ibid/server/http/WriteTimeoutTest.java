@@ -9,10 +9,8 @@ import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(60)
 final class WriteTimeoutTest {
     @Test
     void a_client_that_stops_reading_a_long_response_is_disconnected(@TempDir Path data) throws Exception {

@@ -16,6 +16,7 @@ import io.ibid.server.ServerOptions;
 import io.ibid.server.auth.TestDevice;
 import io.ibid.server.openapi.ApiDocument.Operation;
 import io.ibid.server.routing.Role;
+import io.ibid.testkit.Wait;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,12 +29,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Compares {@code /openapi.json} with the route table, and drives a server and a peer from it. */
 @Tag("slow")
-@Timeout(120)
 final class OpenApiTest {
     @TempDir
     Path directory;
@@ -84,9 +83,7 @@ final class OpenApiTest {
     void a_server_responds_to_every_example_as_described() throws Exception {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(directory.resolve("device"), "demo"))) {
             device.sync().start(List.of(), server.database.sync().listening());
-            while (server.database.remoteQueries().rows().isEmpty()) {
-                Thread.sleep(10);
-            }
+            Wait.until(() -> !server.database.remoteQueries().rows().isEmpty());
 
             Map<String, JsonNode> bodies = sendExamples(client, client.document.operations());
 

@@ -17,6 +17,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -27,18 +28,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a device keeps of its login, and what a server learns of the device. */
-@Timeout(300)
 @Tag("slow")
 class DeviceTest {
     private static final String KEY = "a key for these tests";
@@ -98,14 +95,6 @@ class DeviceTest {
         }
     }
 
-    private static void eventually(Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(end);
-            Thread.sleep(20);
-        }
-    }
-
     @Test
     void a_device_tells_the_server_about_itself() throws Exception {
         try (Ditto ditto = app()) {
@@ -115,18 +104,18 @@ class DeviceTest {
             ditto.getSync().start();
             String query = "SELECT device_name, metadata, local_subscriptions FROM __small_peer_info WHERE _id = '"
                     + ditto.presence.getGraph().getLocalPeer().getPeerKey() + "'";
-            eventually(() -> atServer(query).contains("till-1"));
+            Wait.until(() -> atServer(query).contains("till-1"));
             assertThat(atServer(query)).contains("\"shop\":7", "FROM `tasks`");
             assertThat(atServer("SELECT device_disk_usage.ditto_store AS bytes FROM __small_peer_info"))
                     .containsPattern("\\{\"bytes\":[1-9]");
             ditto.smallPeerInfo.setMetadata(Map.of("shop", 8));
-            eventually(() -> atServer(query).contains("\"metadata\":{\"shop\":8}"));
+            Wait.until(() -> atServer(query).contains("\"metadata\":{\"shop\":8}"));
             ditto.smallPeerInfo.setSyncScope(DittoSmallPeerInfoSyncScope.LocalPeerOnly);
             ditto.smallPeerInfo.setMetadata(Map.of("shop", 10));
             Thread.sleep(2_000);
             assertThat(atServer(query)).contains("\"shop\":8");
             ditto.smallPeerInfo.setSyncScope(DittoSmallPeerInfoSyncScope.BigPeerOnly);
-            eventually(() -> atServer(query).contains("\"shop\":10"));
+            Wait.until(() -> atServer(query).contains("\"shop\":10"));
             ditto.smallPeerInfo.setEnabled(false);
             ditto.smallPeerInfo.setMetadata(Map.of("shop", 9));
             Thread.sleep(2_000);
@@ -139,7 +128,7 @@ class DeviceTest {
     void a_login_outlives_the_process_also_without_a_network() throws Exception {
         try (Ditto ditto = app()) {
             ditto.getSync().start();
-            eventually(() -> ditto.getAuth().getStatus().isAuthenticated());
+            Wait.until(() -> ditto.getAuth().getStatus().isAuthenticated());
         }
         assertThat(asked).hasSize(1);
         Path kept = directory.resolve("app/ditto_auth/logins");
@@ -155,7 +144,7 @@ class DeviceTest {
                     .execute("INSERT INTO tasks DOCUMENTS ({'title': 'milk'})")
                     .close();
             serve("server");
-            eventually(() -> atServer("SELECT title FROM tasks").contains("milk"));
+            Wait.until(() -> atServer("SELECT title FROM tasks").contains("milk"));
             assertThat(asked).as("asked once, by the first process").hasSize(1);
             ditto.getAuth().logout();
         }
@@ -168,14 +157,14 @@ class DeviceTest {
     void a_login_that_the_server_does_not_know_any_more_is_asked_for_again() throws Exception {
         try (Ditto ditto = app()) {
             ditto.getSync().start();
-            eventually(() -> ditto.getAuth().getStatus().isAuthenticated());
+            Wait.until(() -> ditto.getAuth().getStatus().isAuthenticated());
             http.close();
             server.close();
             serve("another server");
             ditto.store
                     .execute("INSERT INTO tasks DOCUMENTS ({'title': 'milk'})")
                     .close();
-            eventually(() -> atServer("SELECT title FROM tasks").contains("milk"));
+            Wait.until(() -> atServer("SELECT title FROM tasks").contains("milk"));
             assertThat(asked).hasSizeBetween(2, 4);
         }
     }
@@ -199,7 +188,7 @@ class DeviceTest {
                     .close();
             listening.sync.start();
             dialling.sync.start();
-            eventually(() ->
+            Wait.until(() ->
                     !dialling.store.execute("SELECT * FROM tasks").getItems().isEmpty());
             assertThat(dialling.presence
                             .getGraph()
@@ -210,7 +199,7 @@ class DeviceTest {
                             .getConnectionType())
                     .isEqualTo(DittoConnectionType.WEBSOCKET);
             listening.updateTransportConfig(config -> config.listen().http().isEnabled(false));
-            eventually(() -> dialling.presence.getGraph().getRemotePeers().isEmpty());
+            Wait.until(() -> dialling.presence.getGraph().getRemotePeers().isEmpty());
         }
     }
 

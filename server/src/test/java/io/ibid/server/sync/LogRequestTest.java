@@ -17,6 +17,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.URI;
@@ -26,18 +27,14 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server asks a device for its log, and somebody reads it at the server. */
-@Timeout(120)
 @Tag("slow")
 class LogRequestTest {
     private static final String KEY = "a key for these tests";
@@ -103,7 +100,7 @@ class LogRequestTest {
                 .put("t", Value.of(time))
                 .put("peerKey", Value.of(peer))
                 .build();
-        eventually(() -> {
+        Wait.until(() -> {
             try (Execution asked = server.execute(ASK, arguments, ExecuteOptions.FLEXIBLE)) {
                 return !asked.mutatedIds().isEmpty();
             }
@@ -113,7 +110,7 @@ class LogRequestTest {
     /** What the server knows of the request, as soon as it is answered. */
     private Value.Struct answer(String peer, String time) throws Exception {
         Value.Struct[] found = new Value.Struct[1];
-        eventually(() -> {
+        Wait.until(() -> {
             found[0] = logs(peer);
             return found[0].get("answered").equals(Value.of(time));
         });
@@ -145,19 +142,11 @@ class LogRequestTest {
     private List<String> read(Value.Struct answer) throws Exception {
         Value.Struct token = (Value.Struct) answer.get("logs");
         String id = ((Value.Text) token.get("id")).value();
-        eventually(() -> get(id).statusCode() == 200);
+        Wait.until(() -> get(id).statusCode() == 200);
         byte[] archive = get(id).body();
         assertThat(Value.of(archive.length)).isEqualTo(token.get("len"));
         try (GZIPInputStream in = new GZIPInputStream(new ByteArrayInputStream(archive))) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
-        }
-    }
-
-    private static void eventually(Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(end);
-            Thread.sleep(20);
         }
     }
 
@@ -175,13 +164,13 @@ class LogRequestTest {
     @Test
     void a_support_bundle_that_the_server_requests_is_uploaded_to_it() throws Exception {
         try (Ditto ditto = appBesideServer("app")) {
-            eventually(() -> !ditto.store
+            Wait.until(() -> !ditto.store
                     .execute("SELECT _id FROM __small_peer_info")
                     .getItems()
                     .isEmpty());
             String request = "SYNC CONTEXT (PEERS WHERE true) EXECUTE FUNCTION system_request_support_bundle()";
             try (RemoteQueryCall call = server.remoteQueries().send(request, Value.Struct.EMPTY, false, 1 << 20)) {
-                assertThat(call.await(60_000)).isTrue();
+                assertThat(call.await(Wait.LIMIT_MS)).isTrue();
             }
             String id = ditto.store
                     .execute("SELECT file FROM system:support_bundles")
@@ -191,7 +180,7 @@ class LogRequestTest {
                     .get("file")
                     .asAttachmentToken()
                     .getId();
-            eventually(() -> get(id).statusCode() == 200);
+            Wait.until(() -> get(id).statusCode() == 200);
             assertThat(new String(get(id).body(), StandardCharsets.ISO_8859_1)).startsWith("config_snapshot.json");
         }
     }
@@ -233,7 +222,7 @@ class LogRequestTest {
             answer(key(one), "now");
             server.execute("INSERT INTO tasks DOCUMENTS ({'_id': 'last'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
                     .close();
-            eventually(() -> one.store.execute("SELECT * FROM tasks").getItems().size() == 1);
+            Wait.until(() -> one.store.execute("SELECT * FROM tasks").getItems().size() == 1);
             assertThat(one.store.execute("SELECT _id FROM __small_peer_info").getItems())
                     .singleElement()
                     .satisfies(row ->

@@ -19,6 +19,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,11 +33,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application that connects to a server, as the quick starts do it. */
-@Timeout(300)
 @Tag("slow")
 class ServerAppTest {
     @TempDir
@@ -72,12 +71,8 @@ class ServerAppTest {
         }
     }
 
-    private void awaitTasksOfTheServer(long number) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (tasksOfTheServer() != number) {
-            assertThat(System.nanoTime()).isLessThan(end);
-            Thread.sleep(10);
-        }
+    private void awaitTasksOfTheServer(long number) {
+        Wait.until(this::tasksOfTheServer, tasks -> tasks == number);
     }
 
     @Test
@@ -101,11 +96,11 @@ class ServerAppTest {
                                             String.valueOf(item.getValue().get("title"))
                                                     .replace("\"", ""))));
             ditto.getSync().start();
-            assertThat(asked.poll(60, TimeUnit.SECONDS)).isEqualTo(Duration.ZERO);
+            assertThat(asked.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(Duration.ZERO);
             ditto.store
                     .execute("INSERT INTO tasks DOCUMENTS (:task)", Map.of("task", Map.of("title", "milk")))
                     .close();
-            assertThat(titles.poll(60, TimeUnit.SECONDS)).isEqualTo("milk");
+            assertThat(titles.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo("milk");
             awaitTasksOfTheServer(1);
             assertThat(ditto.getAuth().getStatus().isAuthenticated()).isTrue();
             server.execute(
@@ -113,9 +108,9 @@ class ServerAppTest {
                             Value.Struct.EMPTY,
                             ExecuteOptions.STANDARD)
                     .close();
-            String title = titles.poll(60, TimeUnit.SECONDS);
+            String title = titles.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             while ("milk".equals(title)) {
-                title = titles.poll(60, TimeUnit.SECONDS);
+                title = titles.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             }
             assertThat(title).isEqualTo("bread");
             ditto.getSync().stop();
@@ -144,7 +139,7 @@ class ServerAppTest {
                     .execute("INSERT INTO tasks DOCUMENTS ({'title': 'milk'})")
                     .close();
             ditto.getSync().start();
-            DittoException refusal = refusals.poll(60, TimeUnit.SECONDS);
+            DittoException refusal = refusals.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThat(refusal).isInstanceOf(DittoException.AuthenticationException.class);
             assertThat(refusal.getCode()).isEqualTo("authentication/failed-to-authenticate");
             assertThat(refusal).hasMessageContaining("the token does not match the server's --dev-token");
@@ -163,7 +158,8 @@ class ServerAppTest {
         BlockingQueue<String> answers = new LinkedBlockingQueue<>();
         try (Ditto ditto = app("app")) {
             ditto.auth.observeStatus(observed::add);
-            assertThat(observed.poll(60, TimeUnit.SECONDS)).isEqualTo(new DittoAuthenticationStatus(false, null));
+            assertThat(observed.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .isEqualTo(new DittoAuthenticationStatus(false, null));
             ditto.auth.setCallback(new DittoAuthenticationCallback() {
                 @Override
                 public void onAuthenticationRequired(DittoAuthenticator authenticator) {
@@ -184,9 +180,10 @@ class ServerAppTest {
                 }
             });
             ditto.sync.start();
-            assertThat(answers.poll(60, TimeUnit.SECONDS)).endsWith(" null");
-            assertThat(told.poll(60, TimeUnit.SECONDS)).isTrue();
-            assertThat(observed.poll(60, TimeUnit.SECONDS).isAuthenticated()).isTrue();
+            assertThat(answers.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).endsWith(" null");
+            assertThat(told.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(observed.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS).isAuthenticated())
+                    .isTrue();
             ditto.store
                     .execute("INSERT INTO tasks DOCUMENTS ({'title': 'milk'})")
                     .close();
@@ -194,8 +191,9 @@ class ServerAppTest {
             ditto.auth.logout(
                     instance -> instance.store.execute("EVICT FROM tasks").close());
             assertThat(ditto.store.execute("SELECT * FROM tasks").getItems()).isEmpty();
-            assertThat(told.poll(60, TimeUnit.SECONDS)).isFalse();
-            assertThat(observed.poll(60, TimeUnit.SECONDS).isAuthenticated()).isFalse();
+            assertThat(told.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isFalse();
+            assertThat(observed.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS).isAuthenticated())
+                    .isFalse();
         }
     }
 

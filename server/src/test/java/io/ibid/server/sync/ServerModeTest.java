@@ -17,12 +17,12 @@ import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -31,11 +31,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An application that connects to a server, as the guides write one: expiration handler, subscription, observer, statements, presence. */
-@Timeout(300)
 @Tag("slow")
 class ServerModeTest {
     private static final String TOKEN = "open sesame";
@@ -67,15 +65,7 @@ class ServerModeTest {
     }
 
     private static <T> T await(CompletionStage<T> stage) throws Exception {
-        return stage.toCompletableFuture().get(30, TimeUnit.SECONDS);
-    }
-
-    private static void eventually(Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(end);
-            Thread.sleep(10);
-        }
+        return stage.toCompletableFuture().get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test
@@ -104,7 +94,7 @@ class ServerModeTest {
                     .executeRaw("INSERT INTO tasks DOCUMENTS (:task)", Map.of("task", Map.of("title", "buy milk"))))) {
                 commit = result.getCommitId();
             }
-            assertThat(seen.poll(30, TimeUnit.SECONDS)).isEqualTo("buy milk");
+            assertThat(seen.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo("buy milk");
             await(one.getSync().whenSyncedToServer(commit));
             assertThat(asked).startsWith(Duration.ZERO);
             assertThat(one.getAuth().getStatus().isAuthenticated()).isTrue();
@@ -129,7 +119,7 @@ class ServerModeTest {
                         .thenRun(() -> {});
             });
             ditto.getSync().start();
-            eventually(() -> ditto.getPresence().getGraph().getLocalPeer().isConnectedToDittoServer());
+            Wait.until(() -> ditto.getPresence().getGraph().getLocalPeer().isConnectedToDittoServer());
             assertThat(told).noneMatch(line -> line.contains("cannot connect"));
         }
     }
@@ -151,7 +141,7 @@ class ServerModeTest {
                             .login(TOKEN, DittoAuthenticationProvider.development())
                             .thenRun(() -> {}));
             ditto.getSync().start();
-            eventually(() -> !warnings.isEmpty());
+            Wait.until(() -> !warnings.isEmpty());
             await(ditto.getAuth().login(TOKEN, DittoAuthenticationProvider.development()));
             Thread.sleep(300);
             assertThat(warnings)
@@ -173,7 +163,7 @@ class ServerModeTest {
                     .thenAccept(logins::add));
             ditto.store.execute("INSERT INTO tasks DOCUMENTS ({'_id': 1})").close();
             ditto.getSync().start();
-            DittoAuthenticator.LoginResult refused = logins.poll(30, TimeUnit.SECONDS);
+            DittoAuthenticator.LoginResult refused = logins.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThat(refused.exception())
                     .isInstanceOfSatisfying(
                             DittoException.AuthenticationException.class,
@@ -181,7 +171,7 @@ class ServerModeTest {
             Thread.sleep(1_000);
             assertThat(ditto.getPresence().getGraph().getLocalPeer().isConnectedToDittoServer())
                     .isFalse();
-            eventually(() -> ditto.getSync().isActive());
+            Wait.until(() -> ditto.getSync().isActive());
         }
     }
 

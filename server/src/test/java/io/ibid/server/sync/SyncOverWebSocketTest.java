@@ -23,6 +23,7 @@ import io.ibid.peer.transport.link.Wire;
 import io.ibid.peer.transport.login.Login;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -44,10 +45,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-@Timeout(300)
 class SyncOverWebSocketTest {
     private static final String TOKEN = "open sesame";
 
@@ -92,12 +91,9 @@ class SyncOverWebSocketTest {
         }
     }
 
-    private static void await(OpenDatabase database, String collection, long documents) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (count(database, collection) != documents) {
-            assertThat(System.nanoTime()).as("documents of " + collection).isLessThan(end);
-            Thread.sleep(5);
-        }
+    private static void await(OpenDatabase database, String collection, long documents) {
+        Wait.explained(() -> "documents of " + collection)
+                .untilValue(() -> count(database, collection), found -> found == documents);
     }
 
     @Test
@@ -306,9 +302,9 @@ class SyncOverWebSocketTest {
                 socket.sendBinary(ByteBuffer.wrap(new byte[100]), true).join());
         Stranger tiny = connect(
                 socket -> socket.sendBinary(ByteBuffer.wrap(new byte[1]), true).join());
-        assertThat(text.ended.get(20, TimeUnit.SECONDS)).isNotNull();
-        assertThat(garbage.ended.get(20, TimeUnit.SECONDS)).isNotNull();
-        assertThat(tiny.ended.get(20, TimeUnit.SECONDS)).isNotNull();
+        assertThat(text.ended.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
+        assertThat(garbage.ended.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
+        assertThat(tiny.ended.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
         a_device_that_logs_in_syncs_both_ways_and_again_after_an_interruption();
     }
 

@@ -18,20 +18,17 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A till evicts its completed orders while it is offline, through the public SDK and with a real server. */
-@Timeout(300)
 class UnsyncedEvictionsTest {
     private static final String OPEN_ORDERS = "SELECT * FROM orders WHERE status != 'COMPLETE'";
     private static final String EVICT = "EVICT FROM orders WHERE status = 'COMPLETE'";
@@ -72,14 +69,6 @@ class UnsyncedEvictionsTest {
         }
     }
 
-    private static void eventually(Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as("in time").isLessThan(end);
-            Thread.sleep(20);
-        }
-    }
-
     private static int freePort() throws IOException {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return free.getLocalPort();
@@ -99,7 +88,7 @@ class UnsyncedEvictionsTest {
                 run(till, "CREATE INDEX by_status ON orders (status)");
                 till.sync.registerSubscription(OPEN_ORDERS);
                 till.sync.start();
-                eventually(() -> run(till, OPEN_ORDERS).contains("OPEN"));
+                Wait.until(() -> run(till, OPEN_ORDERS).contains("OPEN"));
                 till.sync.stop();
 
                 run(till, "UPDATE orders SET status = 'COMPLETE'");
@@ -114,7 +103,7 @@ class UnsyncedEvictionsTest {
                 till.sync.registerSubscription(OPEN_ORDERS);
                 till.sync.start();
 
-                eventually(() -> run(till, RETAINED).equals("[]"));
+                Wait.until(() -> run(till, RETAINED).equals("[]"));
 
                 assertThat(run(server, "SELECT status FROM orders")).contains("COMPLETE");
                 assertThat(run(till, "SELECT * FROM orders")).isEqualTo("[]");

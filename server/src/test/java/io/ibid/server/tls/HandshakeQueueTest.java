@@ -4,15 +4,14 @@ import static io.ibid.core.threshold.ListenerThreshold.HTTPS_HANDSHAKE_QUEUE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;
+import io.ibid.testkit.Wait;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(120)
 public class HandshakeQueueTest {
     private final CompletableFuture<Void> isOccupied = new CompletableFuture<>();
     private final CompletableFuture<Void> mayLeave = new CompletableFuture<>();
@@ -36,9 +35,7 @@ public class HandshakeQueueTest {
     private FutureTask<Boolean> lineUp(String name) throws InterruptedException {
         FutureTask<Boolean> turn = new FutureTask<>(blocked::awaitTurn);
         Thread thread = Thread.ofPlatform().name(name).daemon().start(turn);
-        while (thread.getState() != Thread.State.TIMED_WAITING) {
-            Thread.sleep(1);
-        }
+        Wait.until(() -> thread.getState() == Thread.State.TIMED_WAITING);
         return turn;
     }
 

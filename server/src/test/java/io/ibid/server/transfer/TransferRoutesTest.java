@@ -11,6 +11,7 @@ import io.ibid.core.value.Value;
 import io.ibid.server.RealServer;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.http.Row;
+import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -27,11 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The life cycle of imports and exports over HTTP. The real formats are tested with the command line, which provides them. */
-@Timeout(120)
 public final class TransferRoutesTest {
     /** The only format of this module's tests. A transfer with the option {@code endless} runs until it is cancelled. */
     public static final class OneIdPerLine implements FileFormats {
@@ -97,9 +96,7 @@ public final class TransferRoutesTest {
                 assertThat(server.call("GET", "/api/v5/export", null).statusCode())
                         .isEqualTo(503);
             }
-            while (server.call("GET", "/api/v5/export", null).statusCode() != 200) {
-                Thread.sleep(20);
-            }
+            Wait.until(() -> server.call("GET", "/api/v5/export", null).statusCode() == 200);
         }
     }
 

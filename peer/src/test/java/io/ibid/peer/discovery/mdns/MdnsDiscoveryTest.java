@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -24,15 +25,12 @@ import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import javax.jmdns.impl.DNSIncoming;
 import javax.jmdns.impl.DNSRecord;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Multicasts on loopback only. Other tests may do so at the same time, so every service has a random name. */
-@Timeout(60)
 public final class MdnsDiscoveryTest {
     private static final InterfaceFilter LOOPBACK = InterfaceFilter.parse("loopback");
     private static final InetSocketAddress GROUP = new InetSocketAddress("224.0.0.251", MdnsSocket.PORT);
@@ -63,19 +61,13 @@ public final class MdnsDiscoveryTest {
         }
 
         String awaitName() throws InterruptedException {
-            await(() -> discovery.networks().stream().anyMatch(Discovery.Network::hearsItself));
+            Wait.until(() -> discovery.networks().stream().anyMatch(Discovery.Network::hearsItself));
             return names.getFirst();
         }
 
         @Override
         public void close() {
             discovery.close();
-        }
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(5);
         }
     }
 
@@ -107,9 +99,9 @@ public final class MdnsDiscoveryTest {
             String secondName;
             try (Peer second = new Peer()) {
                 secondName = second.awaitName();
-                await(() -> first.heard.containsKey(secondName) && second.heard.containsKey(firstName));
+                Wait.until(() -> first.heard.containsKey(secondName) && second.heard.containsKey(firstName));
             }
-            await(() -> !first.heard.containsKey(secondName));
+            Wait.until(() -> !first.heard.containsKey(secondName));
             assertThat(first.heard).doesNotContainKey(firstName);
             assertThat(first.discovery.networks()).singleElement().satisfies(network -> {
                 assertThat(network.addresses()).containsExactly("127.0.0.1");
@@ -136,10 +128,10 @@ public final class MdnsDiscoveryTest {
                     }
                     send(socket, i % 5 == 0 ? Arrays.copyOf(packet, random.nextInt(packet.length)) : packet);
                 }
-                while (!peer.heard.containsKey(sentinel.name())) { // a full socket buffer may drop it
-                    send(socket, sentinel.announcement());
-                    Thread.sleep(5);
-                }
+                Wait.until(() -> {
+                    send(socket, sentinel.announcement()); // a full socket buffer may drop it
+                    return peer.heard.containsKey(sentinel.name());
+                });
                 assertThat(peer.heard.remove(sentinel.name())).isEqualTo(ATTRIBUTES);
             }
             assertThat(peer.heard).doesNotContainKey(oversized.name());
@@ -178,7 +170,7 @@ public final class MdnsDiscoveryTest {
         try (DatagramSocket listener = sender(GROUP.getPort());
                 Peer sleeper = new Peer()) {
             listener.joinGroup(GROUP, NetworkInterface.getByInetAddress(ADDRESSES.getFirst()));
-            listener.setSoTimeout(30_000);
+            listener.setSoTimeout(Wait.LIMIT_MS);
             String before = sleeper.awaitName();
 
             try (Tuning.Scope scope =

@@ -1,12 +1,11 @@
 package io.ibid.peer.runtime.folder;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.StringJoiner;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** What the tests of real folders share. */
@@ -53,12 +51,8 @@ final class Folders {
                 : Stream.of(children).mapToLong(child -> bytes(child.toPath())).sum();
     }
 
-    static void awaitAtMost(Path folder, long bytes) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (bytes(folder) > bytes && System.nanoTime() < deadlineNs) {
-            Thread.sleep(20);
-        }
-        assertThat(bytes(folder)).isLessThanOrEqualTo(bytes);
+    static void awaitAtMost(Path folder, long bytes) {
+        Wait.until(() -> bytes(folder), size -> size <= bytes);
     }
 
     /** The copy of an open, idle folder is what a killed process leaves. */

@@ -14,21 +14,19 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.runtime.thread.SecureRandomness;
 import io.ibid.peer.runtime.thread.SystemClock;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups that are put back and folders that are copied, with real files: nothing that others have is lost, nothing written is dropped. */
-@Timeout(180)
 class RestoredFolderTest {
     private static final String LOOPBACK = "127.0.0.1:0";
     private static final String ALL = "SELECT _id, n FROM c ORDER BY _id";
@@ -82,12 +80,8 @@ class RestoredFolderTest {
         }
     }
 
-    private static void await(Supplier<List<String>> actual, String... expected) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
-        while (!actual.get().equals(List.of(expected)) && System.nanoTime() < deadlineNs) {
-            Thread.sleep(10);
-        }
-        assertThat(actual.get()).containsExactly(expected);
+    private static void await(Supplier<List<String>> actual, String... expected) {
+        Wait.untilAsserted(() -> assertThat(actual.get()).containsExactly(expected));
     }
 
     @Test

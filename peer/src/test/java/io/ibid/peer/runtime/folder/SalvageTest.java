@@ -15,6 +15,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -25,19 +26,16 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of damage is reported, and a salvage leaves a whole store with all that was readable. */
 @Tag("slow")
-@Timeout(180)
 class SalvageTest {
     private static final String ID = "demo";
     private static final String ALL = "SELECT _id, n FROM c ORDER BY _id";
@@ -186,12 +184,8 @@ class SalvageTest {
         }
     }
 
-    private static void awaitRows(OpenDatabase database, List<String> expected) throws InterruptedException {
-        long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (!Folders.run(database, ALL).equals(expected) && System.nanoTime() < deadlineNs) {
-            Thread.sleep(20);
-        }
-        assertThat(Folders.run(database, ALL)).isEqualTo(expected);
+    private static void awaitRows(OpenDatabase database, List<String> expected) {
+        Wait.untilAsserted(() -> assertThat(Folders.run(database, ALL)).isEqualTo(expected));
     }
 
     // ---- SST files
@@ -243,9 +237,7 @@ class SalvageTest {
         rows("INSERT INTO other DOCUMENTS ({'_id': 1})");
         try (OpenDatabase database = open(folder())) {
             // Two new files are merged at once; a third one stays beside the result.
-            while (files(store(), ".sst").size() > 1) {
-                Thread.sleep(10);
-            }
+            Wait.until(() -> files(store(), ".sst").size() <= 1);
             Folders.run(database, "UPDATE c SET n = -1 WHERE _id < 10");
             Folders.run(database, "DELETE FROM c WHERE _id = 20");
             Folders.run(database, "EVICT FROM c WHERE _id = 30");

@@ -12,6 +12,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Observer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.testkit.Wait;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -149,10 +150,12 @@ class RestrictedStatementsTest {
         BlockingQueue<String> results = new LinkedBlockingQueue<>();
         try (Observer ignored =
                 database.observe(statement, Value.Struct.EMPTY, SHOP_A, result -> results.add(text(result)))) {
-            assertThat(results.poll(30, TimeUnit.SECONDS)).isEqualTo(first);
+            assertThat(results.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(first);
             admin("INSERT INTO orders DOCUMENTS ({'_id':'b3','n':1})");
             admin("INSERT INTO orders DOCUMENTS ({'_id':'a3','n':1})");
-            assertThat(results.poll(30, TimeUnit.SECONDS)).as(statement).isEqualTo(second);
+            assertThat(results.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
+                    .as(statement)
+                    .isEqualTo(second);
         }
         admin("DELETE FROM orders WHERE _id IN ('a3', 'b3')");
     }

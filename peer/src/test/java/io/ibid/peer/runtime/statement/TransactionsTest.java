@@ -14,6 +14,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.LogLines;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,7 +25,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 /** Transactions on an open database. */
 class TransactionsTest {
@@ -61,14 +61,13 @@ class TransactionsTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }
     }
 
     @Test
-    @Timeout(180)
     @Tag("slow")
     void one_that_executes_nothing_for_too_long_is_rolled_back_and_the_next_writer_goes_on() throws Exception {
         run("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
@@ -98,7 +97,6 @@ class TransactionsTest {
 
     @Test
     @Tag("slow")
-    @Timeout(180)
     void one_that_was_rolled_back_leaves_nothing_in_the_next_when_both_have_spilled() throws Exception {
         run("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
         CountDownLatch waiting = new CountDownLatch(1);
@@ -139,7 +137,6 @@ class TransactionsTest {
     }
 
     @Test
-    @Timeout(180)
     @Tag("slow")
     void one_whose_rows_are_being_read_is_not_idle() throws Exception {
         run("INSERT INTO c DOCUMENTS ({'_id': 1}), ({'_id': 2})");
@@ -204,7 +201,6 @@ class TransactionsTest {
     }
 
     @Test
-    @Timeout(180)
     @Tag("slow")
     void a_join_looks_at_thousands_of_own_writes_once() {
         run("CREATE INDEX by_of ON orders (of)");
@@ -234,7 +230,6 @@ class TransactionsTest {
     }
 
     @Test
-    @Timeout(180)
     void a_callback_that_throws_what_it_cannot_declare_ends_its_transaction_like_any_other() {
         Throwable thrown = catchThrowable(() -> database.transaction(scope -> {
             run(scope, "INSERT INTO c DOCUMENTS ({'_id': 1})");
@@ -342,14 +337,12 @@ class TransactionsTest {
                 int number = i;
                 Thread thread = Thread.ofPlatform().start(() -> database.transaction(inner -> order.add(number)));
                 threads.add(thread);
-                while (thread.getState() != Thread.State.WAITING) {
-                    Thread.onSpinWait();
-                }
+                Wait.until(thread::getState, Thread.State.WAITING::equals);
             }
             return null;
         });
         for (Thread thread : threads) {
-            thread.join(10_000);
+            thread.join(Wait.LIMIT_MS);
         }
         assertThat(order).containsExactly(0, 1, 2, 3, 4, 5, 6, 7);
     }
@@ -377,8 +370,8 @@ class TransactionsTest {
             assertThat(log.lines())
                     .anyMatch(line -> line.endsWith("for the write lock. The transaction \"migration\" holds it"));
             isLogged.countDown();
-            slow.join(10_000);
-            waiting.join(10_000);
+            slow.join(Wait.LIMIT_MS);
+            waiting.join(Wait.LIMIT_MS);
             database.transaction(READING, scope -> {
                 log.await("The transaction \"report\" has been reading for", 2);
                 return null;

@@ -9,6 +9,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Wait;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +19,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 
 class CommitWatchTest {
-    private static final long LONG_MS = 60_000;
+    private static final long LONG_MS = 2L * Wait.LIMIT_MS;
 
     private final AtomicLong newest = new AtomicLong(5);
     private final AtomicInteger looks = new AtomicInteger();
@@ -54,7 +55,7 @@ class CommitWatchTest {
         assertThat(looks.get()).isEqualTo(before);
         newest.set(8);
         watch.published(8);
-        assertThat(waiting.get(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(waiting.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
@@ -63,7 +64,7 @@ class CommitWatchTest {
             CompletableFuture<Boolean> waiting = CompletableFuture.supplyAsync(() -> database.awaitCommit(1, LONG_MS));
             database.execute("INSERT INTO c DOCUMENTS ({'_id': 1})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
                     .close();
-            assertThat(waiting.get(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(waiting.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(database.awaitCommit(2, 1)).isFalse();
         }
     }
@@ -78,7 +79,7 @@ class CommitWatchTest {
         });
         awaitSleep(thread);
         database.close();
-        assertThatThrownBy(() -> waiting.get(10, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> waiting.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .cause()
                 .isInstanceOfSatisfying(
@@ -95,14 +96,10 @@ class CommitWatchTest {
         });
         awaitSleep(thread);
         thread.get().interrupt();
-        assertThat(kept.get(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(kept.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
     }
 
-    private static void awaitSleep(AtomicReference<Thread> thread) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (thread.get() == null || thread.get().getState() != Thread.State.TIMED_WAITING) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-            Thread.sleep(1);
-        }
+    private static void awaitSleep(AtomicReference<Thread> thread) {
+        Wait.until(() -> thread.get() != null && thread.get().getState() == Thread.State.TIMED_WAITING);
     }
 }

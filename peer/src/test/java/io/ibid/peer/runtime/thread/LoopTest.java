@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.thread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -44,7 +45,7 @@ class LoopTest {
                 done.countDown();
             });
         });
-        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(ran).containsExactly("the-loop", "behind it");
     }
 
@@ -64,7 +65,7 @@ class LoopTest {
                 });
             }
         });
-        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(ran.subList(0, 16)).containsOnly("borrower");
         assertThat(ran.subList(16, 30)).containsOnly("the-loop");
     }
@@ -101,7 +102,7 @@ class LoopTest {
         }
         CountDownLatch done = new CountDownLatch(1);
         loop.execute(done::countDown);
-        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(faults.get()).isZero();
         assertThat(last).containsOnly(tasksEach);
     }

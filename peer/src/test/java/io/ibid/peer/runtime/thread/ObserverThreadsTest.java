@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.thread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Wait;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -21,7 +22,7 @@ class ObserverThreadsTest {
                     done.countDown();
                 });
             }
-            assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
         assertThat(threads.size()).isLessThan(20);
         assertThat(threads).allMatch(Thread::isDaemon).noneMatch(Thread::isVirtual);
@@ -42,12 +43,12 @@ class ObserverThreadsTest {
             for (int i = 0; i < 100; i++) {
                 pool.execute(done::countDown);
             }
-            assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             blocked.countDown();
-            assertThat(freed.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(freed.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             CountDownLatch after = new CountDownLatch(1);
             pool.execute(after::countDown);
-            assertThat(after.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(after.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
     }
 
@@ -59,7 +60,7 @@ class ObserverThreadsTest {
             }
             CountDownLatch done = new CountDownLatch(1);
             pool.execute(done::countDown);
-            assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         }
     }
 
@@ -68,7 +69,7 @@ class ObserverThreadsTest {
         ObserverThreads pool = new ObserverThreads("test-", 1);
         CountDownLatch first = new CountDownLatch(1);
         pool.execute(first::countDown);
-        assertThat(first.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(first.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         pool.close();
         CountDownLatch late = new CountDownLatch(1);
         pool.execute(late::countDown);

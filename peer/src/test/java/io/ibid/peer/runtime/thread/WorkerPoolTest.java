@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.thread;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Wait;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,7 +41,7 @@ class WorkerPoolTest {
                 done.countDown();
             });
         });
-        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(threads).containsExactlyElementsOf(List.of("worker-0", "worker-0", "worker-0", "worker-0"));
     }
 
@@ -49,7 +50,7 @@ class WorkerPoolTest {
         loop.runSoon(() -> syncs.run(this::note, synced -> done.countDown()));
 
         assertThat(syncs.help()).isFalse();
-        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(threads).containsExactly("the-sync");
     }
 
@@ -62,13 +63,13 @@ class WorkerPoolTest {
                 syncs.run(this::note, synced -> done.countDown());
             });
             try {
-                assertThat(worked.await(60, TimeUnit.SECONDS)).isTrue();
+                assertThat(worked.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
                 Thread.sleep(50); // the worker finds the loop busy
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
         });
-        assertThat(done.await(60, TimeUnit.SECONDS)).isTrue();
+        assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(threads).containsExactly("the-loop", "the-sync");
     }
 }

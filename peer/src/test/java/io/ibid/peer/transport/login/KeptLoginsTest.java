@@ -9,6 +9,7 @@ import io.ibid.peer.transport.MockIdentityService;
 import io.ibid.peer.transport.TestKeys;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -83,7 +83,6 @@ class KeptLoginsTest {
     /** A folder in the place of the temporary file fails every write, as a full disk does. */
     @Test
     @Tag("slow")
-    @Timeout(30)
     void a_logout_lasts_and_a_login_is_saved_later_when_the_file_cannot_be_written() throws Exception {
         Login login = login(System.currentTimeMillis(), Login.Lifetime.of(HOUR_MS, HOUR_MS));
         KeptLogins logins = open();
@@ -94,10 +93,10 @@ class KeptLoginsTest {
 
         logins.put(SERVER, login);
         Files.delete(obstacle);
-        while (open().get(SERVER) == null) {
+        Wait.until(() -> {
             assertThat(logins.get(SERVER)).isNotNull();
-            Thread.sleep(20);
-        }
+            return open().get(SERVER) != null;
+        });
     }
 
     @Test

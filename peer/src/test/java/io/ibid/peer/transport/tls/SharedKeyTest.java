@@ -12,6 +12,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.TestKeys;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -28,9 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
-@Timeout(180)
 class SharedKeyTest {
     private static final String GROUP = TestKeys.shared(TestKeys.device());
 
@@ -80,13 +79,13 @@ class SharedKeyTest {
         }
 
         Link link() throws InterruptedException {
-            Link link = links.poll(60, TimeUnit.SECONDS);
+            Link link = links.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThat(link).isNotNull();
             return link;
         }
 
         String end() throws InterruptedException {
-            String end = ends.poll(60, TimeUnit.SECONDS);
+            String end = ends.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
             assertThat(end).isNotNull();
             return end;
         }
@@ -111,7 +110,7 @@ class SharedKeyTest {
         byte[] frame = new byte[100_000];
         frame[99_999] = 7;
         loop.execute(() -> there.send(frame, true));
-        assertThat(accepted.frames.poll(60, TimeUnit.SECONDS)).isEqualTo(frame);
+        assertThat(accepted.frames.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isEqualTo(frame);
         loop.execute(() -> there.close("done"));
         assertThat(accepted.end()).isEqualTo("closed by the remote peer");
     }
@@ -135,7 +134,7 @@ class SharedKeyTest {
                 transport(TestKeys.device(), GROUP).listen(PeerAddress.parse("127.0.0.1:0"), accepted::connected);
         try (Socket plain =
                 new Socket(InetAddress.getLoopbackAddress(), listener.address().port())) {
-            plain.setSoTimeout(20_000);
+            plain.setSoTimeout(Wait.LIMIT_MS);
             plain.getOutputStream().write("a frame without any TLS around it".getBytes(UTF_8));
             plain.getOutputStream().flush();
             assertThat(answer(plain)).doesNotContain("HELLO").hasSizeLessThan(64);
