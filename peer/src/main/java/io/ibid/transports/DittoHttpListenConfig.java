@@ -197,7 +197,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** The PEM file of the private key; null by default. Kept, without effect in this version. */
+        /** The PEM file of the private key, without a passphrase; null by default. */
         public @Nullable String getTlsKeyPath() {
             return config.tlsKeyPath;
         }
@@ -213,7 +213,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** The PEM file of the certificate chain; null by default. Kept, without effect in this version. */
+        /** The PEM file of the certificate chain, reloaded when it changes; null by default. */
         public @Nullable String getTlsCertificatePath() {
             return config.tlsCertificatePath;
         }
@@ -229,7 +229,7 @@ public final class DittoHttpListenConfig {
             return this;
         }
 
-        /** A folder with files to serve; null by default. Kept, without effect in this version. */
+        /** A folder with files to serve to everybody who reaches the port; null by default. */
         public @Nullable String getStaticContentPath() {
             return config.staticContentPath;
         }

@@ -2,7 +2,6 @@ package io.ibid.peer;
 
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
-import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -97,17 +96,7 @@ class PeerArchitectureTest {
     }
 
     @Test
-    void packages_have_no_cycles() {
-        slices().matching("io.ibid.peer.(*)..")
-                .should()
-                .beFreeOfCycles()
-                .allowEmptyShould(true)
-                .check(IBID);
-    }
-
-    @Test
-    void the_rooms_of_the_runtime_have_an_order() {
-        slices().matching("io.ibid.peer.runtime.(*)").should().beFreeOfCycles().check(IBID);
+    void the_subpackages_of_the_runtime_do_not_use_it() {
         noClasses()
                 .that()
                 .resideInAPackage("io.ibid.peer.runtime.*")

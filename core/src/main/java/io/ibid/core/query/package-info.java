@@ -9,7 +9,7 @@
  * read them, asking the closures of {@code expression}, which call what is in {@code function}. {@code data} is what the store implements.
  * {@code explain} shows all this; {@code legacy} translates what was written before DQL.
  *
- * <p>Each room calls only those further down: execution, explain, cursor, preparation, access, plan, expression, data.
+ * <p>Each subpackage calls only those further down: execution, explain, cursor, preparation, access, plan, expression, data.
  *
  * <p>Refusals are {@link io.ibid.core.query.syntax.QueryException}s with a place; whatever can be said about a statement without its data is
  * said when it is prepared. A clause that is not served is refused by name; nothing is accepted and ignored.

@@ -11,7 +11,7 @@
  * eviction stubs, resume tokens, acknowledgements, the commit chain and the metadata. One batch is one truth: a token can never be newer
  * than its data.
  *
- * <p>The rooms: {@code decision} and {@code change} are the two halves of a write, {@code read} is what statements see, {@code image} is
+ * <p>The subpackages: {@code decision} and {@code change} are the two halves of a write, {@code read} is what statements see, {@code image} is
  * the state behind one batch, table by table, {@code record} is how a document and its key are written, {@code check} holds all of it
  * against itself. Each uses only those further down: check, decision, change, read, image, record.
  *

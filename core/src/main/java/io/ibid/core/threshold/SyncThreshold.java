@@ -1,7 +1,5 @@
 package io.ibid.core.threshold;
 
-import io.ibid.core.sync.reconcile.Range;
-
 /** Thresholds of sync sessions. The first number of each is its production value; two more are the range that tests draw from. */
 public enum SyncThreshold implements Threshold {
     // ---- dialing and penalties

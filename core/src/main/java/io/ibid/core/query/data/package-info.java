@@ -6,7 +6,7 @@
  * io.ibid.core.query.data.Typing} how fields are typed and sees plain values. A {@link io.ibid.core.query.data.Row} is asked for exactly
  * the paths that are read, which the store finds in the bytes of the document.
  *
- * <p>Every other room of {@code query} calls this one, and so do {@code store}, {@code index}, {@code live} and {@code sync}; it calls none.
+ * <p>Every other subpackage of {@code query} calls this one, and so do {@code store}, {@code index}, {@code live} and {@code sync}; it calls none.
  */
 @NullMarked
 package io.ibid.core.query.data;

@@ -41,7 +41,7 @@ import org.slf4j.Logger;
 
 /**
  * The second half of every change of state: a pure function of the change, the number of its commit and the state before. It
- * reaches neither the clock nor random numbers ({@code ArchitectureTest}), so every replica that applies the same changes in the same
+ * reaches neither the clock nor random numbers ({@code CoreArchitectureTest}), so every replica that applies the same changes in the same
  * order has the same state.
  *
  * <p>A local event and one from another store take the same way: the kernel's merge. Where the change was decided on exactly this

@@ -4,7 +4,7 @@
  * <p>{@link io.ibid.core.store.image.Image} is where all of them meet. What stands beside the documents has a class of its own here:
  * changes in their order, the commit chain, resume tokens, acknowledgements, evictions, attachments, indexes, metadata.
  *
- * <p>Read by every other room; nothing here decides or writes a batch.
+ * <p>Read by every other subpackage; nothing here decides or writes a batch.
  */
 @NullMarked
 package io.ibid.core.store.image;

@@ -6,7 +6,7 @@
  * and collections are numbers there, which {@link io.ibid.core.store.record.Names} gives out. {@link io.ibid.core.store.record.Keys} is the
  * whole key space.
  *
- * <p>Everything else in {@code store} builds on this; it calls the CRDT kernel and no other room.
+ * <p>Everything else in {@code store} builds on this; it calls the CRDT kernel and no other subpackage.
  */
 @NullMarked
 package io.ibid.core.store.record;

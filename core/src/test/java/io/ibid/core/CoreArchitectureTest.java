@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Holds the core to its design: who may import whom, and nothing that would make two runs of one seed differ. The simulator is
  * only worth something as long as these hold, because it replays the core and nothing else.
  */
-class ArchitectureTest {
+class CoreArchitectureTest {
     private static final String ROOT = "io.ibid.core.";
 
     /** Each package of the core and the packages that it may import, besides itself, {@code error}, {@code threshold} and {@code memory}. */
@@ -94,11 +94,11 @@ class ArchitectureTest {
                         "value"));
     }
 
-    /** The rooms of the large packages: each uses itself and those after it, and the package above them uses all. */
-    private static final TreeMap<String, List<String>> ROOMS = new TreeMap<>();
+    /** The subpackages of the large packages: each uses itself and those after it, and the package above them uses all. */
+    private static final TreeMap<String, List<String>> SUBPACKAGES = new TreeMap<>();
 
     static {
-        ROOMS.put(
+        SUBPACKAGES.put(
                 "sync",
                 List.of(
                         "connection",
@@ -113,8 +113,8 @@ class ArchitectureTest {
                         "peer",
                         "wire",
                         "reconcile"));
-        ROOMS.put("store", List.of("check", "decision", "change", "read", "image", "record"));
-        ROOMS.put(
+        SUBPACKAGES.put("store", List.of("check", "decision", "change", "read", "image", "record"));
+        SUBPACKAGES.put(
                 "query",
                 List.of(
                         "execution",
@@ -138,7 +138,7 @@ class ArchitectureTest {
     }
 
     @Test
-    void every_package_of_the_core_has_its_arrows() {
+    void every_package_of_the_core_has_a_rule() {
         TreeSet<String> found = new TreeSet<>();
         for (JavaClass type : CORE) {
             found.add(type.getPackageName().substring(ROOT.length()).replaceFirst("\\..*", ""));
@@ -148,7 +148,7 @@ class ArchitectureTest {
 
     @ParameterizedTest
     @MethodSource("packages")
-    void a_package_imports_only_what_its_arrows_allow(String name) {
+    void a_package_imports_only_what_its_rule_allows(String name) {
         TreeSet<String> allowed = new TreeSet<>(IMPORTS.get(name));
         allowed.add(name);
         allowed.add("error");
@@ -164,26 +164,26 @@ class ArchitectureTest {
                 .check(CORE);
     }
 
-    static SortedSet<String> packagesWithRooms() {
-        return new TreeSet<>(ROOMS.keySet());
+    static SortedSet<String> packagesWithSubpackages() {
+        return new TreeSet<>(SUBPACKAGES.keySet());
     }
 
     @ParameterizedTest
-    @MethodSource("packagesWithRooms")
-    void the_rooms_of_a_package_have_an_order(String name) {
-        String accessor = ROOT + name;
-        List<String> rooms = ROOMS.get(name);
+    @MethodSource("packagesWithSubpackages")
+    void the_subpackages_of_a_package_have_an_order(String name) {
+        String parent = ROOT + name;
+        List<String> subpackages = SUBPACKAGES.get(name);
         TreeSet<String> found = new TreeSet<>();
-        for (JavaClass type : CORE.that(resideInAnyPackage(accessor + ".*"))) {
-            found.add(type.getPackageName().substring(accessor.length() + 1));
+        for (JavaClass type : CORE.that(resideInAnyPackage(parent + ".*"))) {
+            found.add(type.getPackageName().substring(parent.length() + 1));
         }
-        assertThat(found).containsExactlyInAnyOrderElementsOf(rooms);
-        for (int i = 0; i < rooms.size(); i++) {
-            List<String> before = new ArrayList<>(List.of(accessor));
-            rooms.subList(0, i).forEach(room -> before.add(accessor + "." + room));
+        assertThat(found).containsExactlyInAnyOrderElementsOf(subpackages);
+        for (int i = 0; i < subpackages.size(); i++) {
+            List<String> before = new ArrayList<>(List.of(parent));
+            subpackages.subList(0, i).forEach(subpackage -> before.add(parent + "." + subpackage));
             noClasses()
                     .that()
-                    .resideInAPackage(accessor + "." + rooms.get(i))
+                    .resideInAPackage(parent + "." + subpackages.get(i))
                     .should()
                     .dependOnClassesThat(resideInAnyPackage(before.toArray(String[]::new)))
                     .check(CORE);

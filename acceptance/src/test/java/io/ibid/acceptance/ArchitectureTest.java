@@ -1,0 +1,218 @@
+package io.ibid.acceptance;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.library.cycle_detection.CycleDetector;
+import com.tngtech.archunit.library.cycle_detection.Edge;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Which module and package may use which. {@code CoreArchitectureTest} and {@code PeerArchitectureTest} add the rules that keep effects
+ * out of the core, and in their own packages.
+ */
+@Tag("slow")
+class ArchitectureTest {
+    private static final Path ROOT = Path.of("..");
+
+    /** Each module with main code, and the modules that this code may use. */
+    private static final Map<String, String> MODULES = Map.ofEntries(
+            Map.entry("core", ""),
+            Map.entry("peer", "core"),
+            Map.entry("kotlin", "peer"),
+            Map.entry("server", "peer core"),
+            Map.entry("cluster", "server peer core"),
+            Map.entry("transfer", "server peer core"),
+            Map.entry("simulation", "core"),
+            Map.entry("testbed", "peer core"),
+            Map.entry("testkit", ""),
+            Map.entry("bench", "testbed cluster server peer core"),
+            Map.entry("cli", "bench simulation testbed transfer cluster server peer core"));
+
+    /** The subpackages of a module, and a dot for its own package. Each may use only those after it. */
+    private static final Map<String, String> LAYERS = Map.of(
+            "peer", "sdk runtime discovery transport rocksdb logging journal disk .",
+            "server",
+                    ". forward admin feed transfer api metrics sync audit auth console filter routing database http tls",
+            "cluster", "node feed objects replica control placement .",
+            "transfer", ". json csv file client message",
+            "simulation", ". failover fault scenario workload oracle kernel machine network population contract",
+            "cli", ". checkout service admin data demo options mesh shell config results client terminal logging");
+
+    /** The released API, whose packages name each other's types. They count as one package, above all others of {@code peer}. */
+    private static final Set<String> SDK =
+            Set.of("io.ibid", "io.ibid.legacy", "io.ibid.serialization", "io.ibid.transports");
+
+    /** The one allowed cycle: the list of all benchmarks stands beside the classes that they share. */
+    private static final String BENCHMARK_LIST = "io.ibid.bench.Bench";
+
+    private static final Pattern TEST_GEAR = Pattern.compile(
+            "\\b(class|interface|record|object) (Fake|Mock|Test)[A-Z]\\w*"
+                    + "|\\b(static void|fun) main\\(|import (static )?(io\\.ibid\\.(testkit|testbed|simulation|bench)|org\\.(junit|assertj|awaitility))");
+
+    private static final Pattern TEST_ARTIFACT =
+            Pattern.compile("<artifactId>(ibid-(testkit|testbed|simulation|bench)<|junit|assertj|awaitility|archunit)");
+
+    /** Each dependency between two packages, with one place in the code that causes it. */
+    private static final Map<Use, String> USES = new HashMap<>();
+
+    private static final Set<String> PACKAGES = new TreeSet<>();
+
+    private record Use(String from, String to) {}
+
+    @BeforeAll
+    static void readClasses() {
+        for (JavaClass type : new ClassFileImporter()
+                .withImportOption(location -> !location.contains("/test-classes/"))
+                .importPackages("io.ibid")) {
+            PACKAGES.add(packageOf(type));
+            for (Dependency dependency : type.getDirectDependenciesFromSelf()) {
+                Use use = new Use(
+                        packageOf(type), packageOf(dependency.getTargetClass().getBaseComponentType()));
+                boolean listsBenchmarks = type.getName().equals(BENCHMARK_LIST)
+                        && moduleOf(use.to()).equals("bench");
+                if (use.to().startsWith("io.ibid") && !use.to().equals(use.from()) && !listsBenchmarks) {
+                    USES.putIfAbsent(use, dependency.getDescription());
+                }
+            }
+        }
+    }
+
+    private static String packageOf(JavaClass type) {
+        return SDK.contains(type.getPackageName()) ? "io.ibid" : type.getPackageName();
+    }
+
+    private static String moduleOf(String name) {
+        return SDK.contains(name) ? "peer" : part(name, 2);
+    }
+
+    private static String layerOf(String name) {
+        return part(name, 3);
+    }
+
+    private static String part(String name, int index) {
+        String[] parts = name.split("\\.", -1);
+        return index < parts.length ? parts[index] : ".";
+    }
+
+    private static List<String> words(String list) {
+        return List.of(list.split(" "));
+    }
+
+    @Test
+    void every_module_has_rules_and_holds_only_its_own_packages() throws IOException {
+        try (Stream<Path> folders = Files.list(ROOT)) {
+            assertThat(folders.filter(folder -> Files.isDirectory(folder.resolve("src/main/java"))
+                                    || Files.isDirectory(folder.resolve("src/main/kotlin")))
+                            .map(folder -> folder.getFileName().toString()))
+                    .containsExactlyInAnyOrderElementsOf(MODULES.keySet());
+        }
+        for (String module : MODULES.keySet()) {
+            for (Path source : sources(module)) {
+                String name = source.getParent()
+                        .toString()
+                        .replaceAll("[/\\\\]", ".")
+                        .replaceFirst(".*\\.io\\.ibid", "io.ibid");
+                assertThat(moduleOf(name)).as("%s", source).isEqualTo(module);
+            }
+        }
+    }
+
+    @Test
+    void a_module_uses_only_the_modules_below_it() {
+        List<String> violations = new ArrayList<>();
+        USES.forEach((use, place) -> {
+            String from = moduleOf(use.from());
+            if (!words(from + " " + MODULES.get(from)).contains(moduleOf(use.to()))) {
+                violations.add(place);
+            }
+        });
+        assertThat(violations).isEmpty();
+        assertThat(USES).containsKey(new Use("io.ibid.cli.data", "io.ibid.transfer"));
+    }
+
+    /** Its classes are not on this class path, so the test reads its sources. */
+    @Test
+    void the_kotlin_module_uses_only_the_public_sdk() throws IOException {
+        for (Path source : sources("kotlin")) {
+            assertThat(Files.readString(source))
+                    .as("%s", source)
+                    .doesNotContainPattern("io\\.ibid\\.(?!kotlin|legacy|serialization|transports)[a-z]+\\.");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"peer", "server", "cluster", "transfer", "simulation", "cli"})
+    void a_package_uses_only_the_packages_below_it(String module) {
+        String prefix = "io.ibid." + module;
+        List<String> layers = words(LAYERS.get(module));
+        assertThat(PACKAGES.stream()
+                        .filter(name -> name.startsWith(prefix))
+                        .map(ArchitectureTest::layerOf)
+                        .distinct())
+                .containsExactlyInAnyOrderElementsOf(layers);
+        List<String> violations = new ArrayList<>();
+        USES.forEach((use, place) -> {
+            if (use.from().startsWith(prefix)
+                    && use.to().startsWith(prefix)
+                    && layers.indexOf(layerOf(use.from())) > layers.indexOf(layerOf(use.to()))) {
+                violations.add(place);
+            }
+        });
+        assertThat(violations).isEmpty();
+    }
+
+    @Test
+    void packages_have_no_cycles() {
+        Set<Edge<String>> edges = new HashSet<>();
+        USES.keySet().forEach(use -> edges.add(Edge.create(use.from(), use.to())));
+        assertThat(CycleDetector.detectCycles(PACKAGES, edges).stream()
+                        .map(cycle -> cycle.getEdges().stream()
+                                .map(edge -> USES.get(new Use(edge.getOrigin(), edge.getTarget())))
+                                .toList()))
+                .isEmpty();
+    }
+
+    /** The core keeps what the simulator must reach inside it: {@code Tuning}, with its ablations and its coverage. */
+    @ParameterizedTest
+    @ValueSource(strings = {"core", "peer", "server", "cluster", "kotlin", "transfer"})
+    void a_library_carries_no_test_gear(String module) throws IOException {
+        for (Path source : sources(module)) {
+            assertThat(TEST_GEAR.matcher(Files.readString(source)).results().map(match -> match.group()))
+                    .as("%s", source)
+                    .isEmpty();
+        }
+        assertThat(Pattern.compile("(?s)<dependency>.*?</dependency>")
+                        .matcher(Files.readString(ROOT.resolve(module).resolve("pom.xml")))
+                        .results()
+                        .map(match -> match.group())
+                        .filter(dependency -> !dependency.contains("<scope>test</scope>")))
+                .isNotEmpty()
+                .noneMatch(TEST_ARTIFACT.asPredicate());
+    }
+
+    private static List<Path> sources(String module) throws IOException {
+        Path folder = ROOT.resolve(module).resolve(module.equals("kotlin") ? "src/main/kotlin" : "src/main/java");
+        try (Stream<Path> files = Files.walk(folder)) {
+            return files.filter(Files::isRegularFile).toList();
+        }
+    }
+}
