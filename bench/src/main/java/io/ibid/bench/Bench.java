@@ -148,7 +148,7 @@ public final class Bench {
         return failed == 0 ? 0 : 1;
     }
 
-    /** Where to measure. A temporary directory that is memory would make every sync free; then it is the working directory. */
+    /** Where to measure. A temporary directory that is memory would make every fsync free; then it is the working directory. */
     private static Path place(Options options) throws IOException {
         Path chosen = options.folder();
         if (chosen != null) {

@@ -21,14 +21,14 @@ public final class Rounds {
         double measure(int slice) throws IOException, InterruptedException;
     }
 
-    /** The warm-up takes so many rounds at least, and goes on until the compilers have had this time or it took so many. */
+    /** The warm-up takes so many rounds at least, and continues until the compilers have had this time or it took so many. */
     private static final int WARM_UP_ROUNDS = 2;
 
     private static final long WARM_UP_NS = 8_000_000_000L;
     private static final int WARM_UP_ROUNDS_MAX = 60;
 
     /**
-     * Then ours goes on alone until Java's compilers rest, for the others came compiled: the slower the disk, the fewer commits of ours are in
+     * Then ours continues alone until Java's compilers rest, for the others came compiled: the slower the disk, the fewer commits of ours are in
      * those rounds. At rest they work for less than this part of a stretch of time.
      */
     private static final double COMPILING_SHARE_MAX = 0.1;
@@ -79,7 +79,7 @@ public final class Rounds {
         return new Rounds(values);
     }
 
-    /** Returns the slice to go on with. */
+    /** Returns the next slice. */
     private static int awaitCompilers(int firstSlice, Side ours) throws IOException, InterruptedException {
         CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
         int slice = firstSlice;

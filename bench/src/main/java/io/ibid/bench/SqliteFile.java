@@ -8,7 +8,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 
-/** SQLite as the sides that measure against it open it: a write-ahead log with a sync at every commit. Stateless. */
+/** SQLite as the sides that measure against it open it: a write-ahead log with an fsync at every commit. Stateless. */
 public final class SqliteFile {
     private static final int SYNCHRONOUS_FULL = 2;
 

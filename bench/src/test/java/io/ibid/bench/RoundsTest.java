@@ -26,7 +26,7 @@ final class RoundsTest {
 
     @Test
     @Tag("long")
-    void ours_goes_on_alone_until_the_compilers_rest() throws IOException, InterruptedException {
+    void ours_continues_alone_until_the_compilers_rest() throws IOException, InterruptedException {
         List<String> turns = new ArrayList<>();
         Rounds.take(1, 1, Better.LOWER, List.of(slowly(side("a", turns)), slowly(side("b", turns))), 1);
         assertThat(turns).startsWith("a", "b", "b", "a", "a", "a");

@@ -16,7 +16,7 @@ import java.util.Objects;
 /** Orders in a database in memory, each with a team and a level, and observers of them. One thread writes. */
 final class ObservedStore implements AutoCloseable {
     private static final int BATCH = 1_000;
-    private static final long SETTLE_MS = 60_000;
+    private static final long WAIT_MS = 60_000;
 
     /** Levels are below this. */
     static final int LEVELS = 100_000;
@@ -115,7 +115,7 @@ final class ObservedStore implements AutoCloseable {
 
     /** Waits until every observer has had its first result. */
     void awaitFirst() throws InterruptedException {
-        long deadline = System.nanoTime() + SETTLE_MS * 1_000_000;
+        long deadline = System.nanoTime() + WAIT_MS * 1_000_000;
         for (Watched watched : observers) {
             while (watched.commitId() < 0) {
                 if (System.nanoTime() > deadline) {
@@ -126,14 +126,14 @@ final class ObservedStore implements AutoCloseable {
         }
     }
 
-    /** Waits until every observer has been told what its query answers now. */
+    /** Waits until every observer has received the current result of its query. */
     void check() throws InterruptedException {
-        long deadline = System.nanoTime() + SETTLE_MS * 1_000_000;
+        long deadline = System.nanoTime() + WAIT_MS * 1_000_000;
         for (Watched watched : observers) {
             List<String> truth = json(watched.query, watched.arguments);
             while (!json(watched.rows()).equals(truth)) {
                 if (System.nanoTime() > deadline) {
-                    throw new BenchmarkFailure("an observer of " + watched.query + " was not told the newest result");
+                    throw new BenchmarkFailure("an observer of " + watched.query + " has not received the newest result");
                 }
                 Thread.sleep(1);
             }

@@ -97,7 +97,7 @@ record TopBenchmark(String name, Line line) implements Benchmark {
             long commit = store.update(id, level);
             while (top.commitId() < commit) {
                 if (System.nanoTime() - start > WAIT_NS) {
-                    throw new BenchmarkFailure("the observer was not told of commit " + commit);
+                    throw new BenchmarkFailure("the observer was not notified of commit " + commit);
                 }
                 Thread.onSpinWait();
             }

@@ -131,7 +131,7 @@ final class IbidSide implements QuerySide {
         return switch (row.get(name)) {
             case Value.Int(long value) -> value;
             case Value.Float(double value) -> value;
-            case Value other -> throw new BenchmarkFailure("Ibid answered " + name + " with " + other);
+            case Value other -> throw new BenchmarkFailure("Ibid returned " + name + " as " + other);
         };
     }
 
@@ -139,7 +139,7 @@ final class IbidSide implements QuerySide {
         if (row.get(name) instanceof Value.Text(String text)) {
             return text;
         }
-        throw new BenchmarkFailure("Ibid answered no " + name);
+        throw new BenchmarkFailure("Ibid returned no " + name);
     }
 
     private long sum(String statement, Value.Struct arguments, ToLongFunction<Value.Struct> each) {
@@ -163,7 +163,7 @@ final class IbidSide implements QuerySide {
     public void checkDurability() {
         long syncs = database.syncs() - syncsBefore;
         if (syncs < acknowledged) {
-            throw new BenchmarkFailure("Ibid acknowledged " + acknowledged + " commits with " + syncs + " syncs");
+            throw new BenchmarkFailure("Ibid acknowledged " + acknowledged + " commits with " + syncs + " fsyncs");
         }
     }
 

@@ -16,7 +16,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One kind of statement, asked of ours and of SQLite, and the reads and writes of it alone of RocksDB.
+ * One kind of statement, run by ours and by SQLite, and the reads and writes of it alone of RocksDB.
  *
  * @param work made of the ids that are loaded
  * @param goal what the ratio to SQLite must reach; null: nothing
@@ -79,7 +79,7 @@ record QueryBenchmark(
         }
         Long other = checksums.put(slice, done.checksum());
         if (other != null && other != done.checksum()) {
-            throw new BenchmarkFailure("the two sides answered slice " + slice + " differently");
+            throw new BenchmarkFailure("the two sides returned different results for slice " + slice);
         }
         return done.operations() * 1e9 / nanos;
     }

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * A store of orders under measurement, open on a folder of its own, with two indexes: on {@code quantity}, {@code rating}, {@code price},
- * and on {@code price}. What reads returns a checksum of all that was answered. One thread.
+ * and on {@code price}. What reads returns a checksum of all results. One thread.
  */
 interface QuerySide extends AutoCloseable {
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * What a side does in one slice. The same slice asks every side the same; all that is asked is made before the clock starts.
+ * What a side does in one slice. A slice gives every side the same requests, which are made before the clock starts.
  *
  * @param unit of the rate
  * @param writes whether each operation waits for the disk
@@ -42,25 +42,25 @@ record QueryWork(String unit, boolean writes, Slices slices) {
      */
     record Done(long operations, long checksum) {}
 
-    /** One question, with its arguments. */
-    private interface Question {
-        long ask(QuerySide side);
+    /** One request, with its arguments. */
+    private interface Request {
+        long run(QuerySide side);
     }
 
-    private interface Questions {
-        Question next(Random random);
+    private interface Requests {
+        Request next(Random random);
     }
 
-    private static QueryWork asking(int count, Questions questions) {
+    private static QueryWork reading(int count, Requests requests) {
         return new QueryWork(PER_QUERY, false, (random, slice) -> {
-            List<Question> asked = new ArrayList<>(count);
+            List<Request> batch = new ArrayList<>(count);
             for (int i = 0; i < count; i++) {
-                asked.add(questions.next(random));
+                batch.add(requests.next(random));
             }
             return side -> {
                 long checksum = 0;
-                for (Question question : asked) {
-                    checksum = checksum * 31 + question.ask(side);
+                for (Request request : batch) {
+                    checksum = checksum * 31 + request.run(side);
                 }
                 return new Done(count, checksum);
             };
@@ -68,14 +68,14 @@ record QueryWork(String unit, boolean writes, Slices slices) {
     }
 
     static QueryWork byId(List<String> ids, int count) {
-        return asking(count, random -> {
+        return reading(count, random -> {
             String id = ids.get(random.nextInt(ids.size()));
             return side -> side.byId(id);
         });
     }
 
     static QueryWork equal(int count) {
-        return asking(count, random -> {
+        return reading(count, random -> {
             int quantity = random.nextInt(QUANTITIES);
             int rating = random.nextInt(RATINGS);
             return side -> side.equal(quantity, rating);
@@ -83,7 +83,7 @@ record QueryWork(String unit, boolean writes, Slices slices) {
     }
 
     static QueryWork covered(int count) {
-        return asking(count, random -> {
+        return reading(count, random -> {
             int quantity = random.nextInt(QUANTITIES);
             int rating = random.nextInt(RATINGS);
             return side -> side.covered(quantity, rating);
@@ -91,14 +91,14 @@ record QueryWork(String unit, boolean writes, Slices slices) {
     }
 
     static QueryWork cheapest(int count) {
-        return asking(count, random -> {
+        return reading(count, random -> {
             double price = random.nextInt(PRICES) / 100.0;
             return side -> side.cheapest(price);
         });
     }
 
     static QueryWork filtered(int count) {
-        return asking(count, random -> {
+        return reading(count, random -> {
             String city = CITIES[random.nextInt(CITIES.length)];
             int zip = ZIP_BOUND + random.nextInt(100);
             return side -> side.filtered(city, zip);
@@ -106,11 +106,11 @@ record QueryWork(String unit, boolean writes, Slices slices) {
     }
 
     static QueryWork grouped(int count) {
-        return asking(count, random -> QuerySide::grouped);
+        return reading(count, random -> QuerySide::grouped);
     }
 
     static QueryWork joined(int count) {
-        return asking(count, random -> {
+        return reading(count, random -> {
             int quantity = random.nextInt(QUANTITIES);
             int rating = random.nextInt(RATINGS);
             return side -> side.joined(quantity, rating);

@@ -25,7 +25,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * What RocksDB alone takes for the gets, walks and puts that a statement needs at least, with the settings of ours. Documents are their
+ * What RocksDB alone takes for the gets, scans and puts that a statement needs at least, with the settings of ours. Documents are their
  * JSON, which nobody parses; which documents an index would find is known beforehand. Its checksums mean nothing.
  */
 final class RocksFloor implements QuerySide {
@@ -129,7 +129,7 @@ final class RocksFloor implements QuerySide {
 
     @Override
     public long covered(int quantity, int rating) {
-        return walk("X0" + String.format("%03d", quantity * 10 + rating));
+        return scan("X0" + String.format("%03d", quantity * 10 + rating));
     }
 
     @Override
@@ -145,21 +145,21 @@ final class RocksFloor implements QuerySide {
 
     @Override
     public long filtered(String city, int zip) {
-        return walk("D");
+        return scan("D");
     }
 
     @Override
     public long grouped() {
-        return walk("D");
+        return scan("D");
     }
 
-    /** Each of the documents is at least its own partner. */
+    /** Each of the documents is at least its own remote peer. */
     @Override
     public long joined(int quantity, int rating) {
         return covered(quantity, rating) + equal(quantity, rating);
     }
 
-    private long walk(String prefix) {
+    private long scan(String prefix) {
         byte[] from = prefix.getBytes(StandardCharsets.UTF_8);
         byte[] to = from.clone();
         to[to.length - 1]++;

@@ -17,7 +17,7 @@ import java.util.List;
 
 /**
  * SQLite as an app would use it for documents that it queries: binary JSON in a column, indexes on expressions, prepared statements, a
- * write-ahead log with a sync at every commit, and as much cache as ours. A whole document is parsed once, by Jackson.
+ * write-ahead log with an fsync at every commit, and as much cache as ours. A whole document is parsed once, by Jackson.
  */
 final class SqliteSide implements QuerySide {
     private static final long CACHE_KIB =
@@ -179,7 +179,7 @@ final class SqliteSide implements QuerySide {
         try {
             return JSON.readTree(row.getString(1));
         } catch (JsonProcessingException cause) {
-            throw new BenchmarkFailure("SQLite answered no JSON: " + cause.getMessage(), cause);
+            throw new BenchmarkFailure("SQLite returned no JSON: " + cause.getMessage(), cause);
         }
     }
 

@@ -36,7 +36,7 @@ final class AttachmentWork {
     private final Path folder;
     private final Path file;
     private final int port;
-    private final Ditto supplier;
+    private final Ditto sender;
     private int fetched;
 
     private AttachmentWork(Path folder, long bytes) throws IOException, DittoException {
@@ -46,15 +46,15 @@ final class AttachmentWork {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             this.port = free.getLocalPort();
         }
-        supplier = open("supplier");
-        supplier.updateTransportConfig(config ->
+        sender = open("sender");
+        sender.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
-        try (DittoAttachment video = supplier.store.newAttachment(file)) {
-            supplier.store.execute(
+        try (DittoAttachment video = sender.store.newAttachment(file)) {
+            sender.store.execute(
                     "INSERT INTO photos DOCUMENTS (:p) ON ID CONFLICT DO UPDATE",
                     Map.of("p", Map.of("_id", "video", "image", video)));
         }
-        supplier.sync.start();
+        sender.sync.start();
     }
 
     private Ditto open(String name) {
@@ -159,6 +159,6 @@ final class AttachmentWork {
                 System.out.println("rate " + (line.equals("fetch") ? work.fetch() : work.bare()));
             }
         }
-        work.supplier.close();
+        work.sender.close();
     }
 }

@@ -5,13 +5,13 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import java.io.File;
 
-/** The small program of {@link FirstQueryBenchmark}: says when it has come as far as it was told to. */
+/** The small program of {@link FirstQueryBenchmark}: reports when it has reached the stage in its arguments. */
 final class FirstQuery {
 
     enum Stage {
         BEGUN,
         OPEN,
-        ANSWERED
+        QUERIED
     }
 
     private FirstQuery() {}
@@ -26,7 +26,7 @@ final class FirstQuery {
                 .persistenceDirectory(new File(arguments[0]))
                 .build();
         try (Ditto ditto = DittoFactory.create(config)) {
-            if (last == Stage.ANSWERED) {
+            if (last == Stage.QUERIED) {
                 ditto.store.execute("SELECT * FROM tasks WHERE done = false").getItems();
             }
             System.out.println(last);

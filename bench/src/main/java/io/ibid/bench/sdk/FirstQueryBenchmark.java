@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * From the start of the JVM to the answer of the first query in a small program that opens an existing database. What it is compared with
+ * From the start of the JVM to the result of the first query in a small program that opens an existing database. What it is compared with
  * are the same program ended earlier: when it begins, and when the database is open.
  */
 record FirstQueryBenchmark(String name) implements Benchmark {
@@ -23,13 +23,13 @@ record FirstQueryBenchmark(String name) implements Benchmark {
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Path folder = settings.folder().resolve("small");
-        millis(folder, FirstQuery.Stage.ANSWERED); // makes the database
+        millis(folder, FirstQuery.Stage.QUERIED); // makes the database
         Rounds rounds = Rounds.take(
                 settings,
                 1,
                 Better.LOWER,
                 List.of(
-                        slice -> millis(folder, FirstQuery.Stage.ANSWERED),
+                        slice -> millis(folder, FirstQuery.Stage.QUERIED),
                         slice -> millis(folder, FirstQuery.Stage.BEGUN),
                         slice -> millis(folder, FirstQuery.Stage.OPEN)));
         return List.of(

@@ -90,9 +90,9 @@ public final class Load implements Rounds.Side {
             long sentNs = System.nanoTime();
             do {
                 client.request(requests.getAndIncrement());
-                long answeredNs = System.nanoTime();
-                durations.add(answeredNs - sentNs);
-                sentNs = answeredNs;
+                long respondedNs = System.nanoTime();
+                durations.add(respondedNs - sentNs);
+                sentNs = respondedNs;
             } while (sentNs - endNs < 0);
         }
         return durations.build().toArray();

@@ -27,11 +27,11 @@ interface StoreSide extends AutoCloseable {
     @Override
     void close();
 
-    /** Checks a store's own count of syncs against what it acknowledged. */
+    /** Checks a store's own count of fsyncs against what it acknowledged. */
     static void checkSyncs(String store, long acknowledged, long syncs, int threads) {
         if (syncs * threads < acknowledged) {
             throw new BenchmarkFailure(store + " acknowledged " + acknowledged + " commits of " + threads
-                    + " threads with " + syncs + " syncs");
+                    + " threads with " + syncs + " fsyncs");
         }
     }
 }

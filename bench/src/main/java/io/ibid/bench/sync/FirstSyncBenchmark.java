@@ -31,20 +31,20 @@ record FirstSyncBenchmark(
         Path folder = settings.folder();
         PutSizes sizes = PutSizes.learn(folder.resolve("sample"));
         List<Document> made = new Documents(SEED).next(documents);
-        try (Supplier supplier = new Supplier(folder.resolve("supplier"), documents);
+        try (Sender sender = new Sender(folder.resolve("sender"), documents);
                 ReceiverProcess receiver = new ReceiverProcess()) {
             Rounds rounds = Rounds.take(
                     settings,
                     1,
                     Better.HIGHER,
                     List.of(
-                            slice -> ours(receiver, folder.resolve("ours"), supplier.address()),
+                            slice -> ours(receiver, folder.resolve("ours"), sender.address()),
                             slice -> raw(receiver, folder.resolve("raw"), made, sizes)));
-            supplier.checkDurability();
+            sender.checkDurability();
             Measurement speed = goal == null
                     ? rounds.compare(name, "socket+rocksdb", 1, "docs/s", Better.HIGHER, null)
                     : rounds.bounded(name, "socket+rocksdb", 1, "docs/s", Better.HIGHER, goal);
-            return List.of(speed, bytes(receiver, folder.resolve("tapped"), supplier));
+            return List.of(speed, bytes(receiver, folder.resolve("tapped"), sender));
         }
     }
 
@@ -61,15 +61,15 @@ record FirstSyncBenchmark(
         }
     }
 
-    private Measurement bytes(ReceiverProcess receiver, Path folder, Supplier supplier)
+    private Measurement bytes(ReceiverProcess receiver, Path folder, Sender sender)
             throws IOException, InterruptedException {
-        try (Tap tap = new Tap(supplier.address(), 0)) {
+        try (Tap tap = new Tap(sender.address(), 0)) {
             receiver.open(folder, tap.address());
             receiver.sync(documents);
             tap.awaitQuiet(QUIET_MS);
             double ours = (double) tap.bytes() / documents;
             receiver.close(folder);
-            double json = (double) supplier.jsonBytes() / documents;
+            double json = (double) sender.jsonBytes() / documents;
             double ratio = ours / json;
             return new Measurement(
                     name, "json", ours, json, "B/doc", Better.LOWER, ratio, ratio, ratio, BYTES_GOAL, false);

@@ -23,8 +23,8 @@ record HundredChangesBenchmark(String name, int documents) implements Benchmark 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Path folder = settings.folder();
-        try (Supplier supplier = new Supplier(folder.resolve("supplier"), documents);
-                Reconnecting peer = new Reconnecting(folder.resolve("receiver"), supplier)) {
+        try (Sender sender = new Sender(folder.resolve("sender"), documents);
+                Reconnecting peer = new Reconnecting(folder.resolve("receiver"), sender)) {
             long[] patchBytes = new long[1];
             Rounds rounds = Rounds.take(
                     settings,
@@ -33,23 +33,23 @@ record HundredChangesBenchmark(String name, int documents) implements Benchmark 
                     List.of(
                             slice -> {
                                 peer.leave();
-                                patchBytes[0] = change(supplier, slice);
+                                patchBytes[0] = change(sender, slice);
                                 return peer.comeBack();
                             },
                             slice -> patchBytes[0]));
-            supplier.checkDurability();
+            sender.checkDurability();
             return List.of(rounds.bounded(name, "json-patch", 1, "B", Better.LOWER, BYTES_GOAL));
         }
     }
 
     /** Gives the bytes of the JSON patch. */
-    private static long change(Supplier supplier, int slice) {
+    private static long change(Sender sender, int slice) {
         Random random = new Random(slice);
-        List<String> ids = supplier.ids();
+        List<String> ids = sender.ids();
         long bytes = 0;
         for (int document : random.ints(0, ids.size()).distinct().limit(CHANGES).toArray()) {
             int weight = random.nextInt(5_000);
-            supplier.update(ids.get(document), "weight", Value.of(weight));
+            sender.update(ids.get(document), "weight", Value.of(weight));
             bytes += ("{\"_id\":\"" + ids.get(document) + "\",\"weight\":" + weight + "}").length();
         }
         return bytes;

@@ -29,11 +29,11 @@ record LargeSyncBenchmark(String name, int documents, int documentsLarge) implem
         PutSizes sizes = PutSizes.learn(folder.resolve("sample"), new SmallDocuments().next(SAMPLE));
         List<Double> ours = new ArrayList<>();
         List<Double> floor = new ArrayList<>();
-        try (SupplierProcess supplier = new SupplierProcess(folder.resolve("supplier"), size, HEAP);
+        try (SenderProcess sender = new SenderProcess(folder.resolve("sender"), size, HEAP);
                 ReceiverProcess receiver = new ReceiverProcess(HEAP)) {
             for (int round = 0; round < (settings.large() ? 1 : Math.min(settings.rounds(), ROUNDS)); round++) {
                 Path own = folder.resolve("ours-" + round);
-                receiver.open(own, supplier.address());
+                receiver.open(own, sender.address());
                 ours.add(size * 1e9 / receiver.sync(size).nanos());
                 receiver.close(own);
                 try (RawStream stream = new RawStream(size, new SmallDocuments()::next)) {

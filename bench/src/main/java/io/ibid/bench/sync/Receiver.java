@@ -19,7 +19,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The receiving end, a process of its own: does what it reads on stdin, line by line, and answers each with one line on stdout. Ends with
+ * The receiving end, a process of its own: does what it reads on stdin, line by line, and responds to each with one line on stdout. Ends with
  * its stdin, so it does not outlive the process that started it.
  */
 final class Receiver {
@@ -46,18 +46,18 @@ final class Receiver {
         BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         for (String line = in.readLine(); line != null; line = in.readLine()) {
             String[] words = line.split(" ");
-            String answer;
+            String response;
             try {
-                answer = receiver.obey(words[0], Arrays.copyOfRange(words, 1, words.length));
-            } catch (Exception e) { // told to the process that asked
-                answer = "error " + e;
+                response = receiver.run(words[0], Arrays.copyOfRange(words, 1, words.length));
+            } catch (Exception e) { // reported to the parent process
+                response = "error " + e;
             }
-            out.println(answer);
+            out.println(response);
         }
         receiver.close();
     }
 
-    private String obey(String command, String[] arguments) throws Exception {
+    private String run(String command, String[] arguments) throws Exception {
         return switch (command) {
             case "clock" -> "ok " + System.nanoTime();
             case "open" -> open(Path.of(arguments[0]), arguments[1]);
@@ -83,12 +83,12 @@ final class Receiver {
         };
     }
 
-    private String open(Path folder, String supplier) throws Exception {
+    private String open(Path folder, String sender) throws Exception {
         close();
-        OpenDatabase opened = OpenDatabase.open(DatabaseOptions.peer(folder, Supplier.DATABASE));
+        OpenDatabase opened = OpenDatabase.open(DatabaseOptions.peer(folder, Sender.DATABASE));
         database = opened;
         syncsBefore = opened.syncs();
-        address = supplier;
+        address = sender;
         open.add(opened.subscribe(ALL, Value.Struct.EMPTY));
         return "ok";
     }
@@ -137,7 +137,7 @@ final class Receiver {
         return "ok";
     }
 
-    /** One observer for each document; tells of each value and when it came. */
+    /** One observer for each document; reports each value and when it came. */
     private String observe(String[] ids) {
         for (String id : ids) {
             Observer observer = database()

@@ -50,21 +50,21 @@ final class ReceiverProcess implements AutoCloseable {
     record Synced(long nanos, long commits, long syncs) {}
 
     /** Opens a database in the folder, with one subscription for all orders. */
-    void open(Path folder, String supplier) throws IOException {
-        ask("open " + folder + " " + supplier);
+    void open(Path folder, String sender) throws IOException {
+        ask("open " + folder + " " + sender);
     }
 
     /**
      * Dials, and waits until so many documents are visible.
      *
-     * @throws BenchmarkFailure when a commit was acknowledged without a sync of its own
+     * @throws BenchmarkFailure when a commit was acknowledged without an fsync of its own
      */
     Synced sync(int documents) throws IOException {
         String[] words = ask("sync " + documents);
         Synced synced = new Synced(Long.parseLong(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3]));
         if (synced.syncs() < synced.commits()) {
             throw new BenchmarkFailure(
-                    "the receiver acknowledged " + synced.commits() + " commits with " + synced.syncs() + " syncs");
+                    "the receiver acknowledged " + synced.commits() + " commits with " + synced.syncs() + " fsyncs");
         }
         return synced;
     }
@@ -86,10 +86,10 @@ final class ReceiverProcess implements AutoCloseable {
         }
     }
 
-    /** What an observer was told, and when by the receiver's clock. */
+    /** What an observer has received, and when by the receiver's clock. */
     record Saw(long value, long nanos) {}
 
-    /** Waits for the next word of an observer. */
+    /** Waits for the next report of an observer. */
     Saw saw() throws IOException {
         String[] words = read("saw");
         return new Saw(Long.parseLong(words[1]), Long.parseLong(words[2]));

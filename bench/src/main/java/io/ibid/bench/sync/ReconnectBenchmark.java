@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * A peer with one subscription comes back in a new session, and nothing has happened: what TCP carries after the greeting until both are
- * silent, and how often it goes to and fro. The reference is what the two must tell each other at the very least: where each one stands in
+ * silent, and how often it goes to and fro. The reference is what the two must send each other at the very least: where each one stands in
  * the other's history.
  */
 record ReconnectBenchmark(String name, int documents) implements Benchmark {
@@ -25,8 +25,8 @@ record ReconnectBenchmark(String name, int documents) implements Benchmark {
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Path folder = settings.folder();
-        try (Supplier supplier = new Supplier(folder.resolve("supplier"), documents);
-                Reconnecting peer = new Reconnecting(folder.resolve("receiver"), supplier)) {
+        try (Sender sender = new Sender(folder.resolve("sender"), documents);
+                Reconnecting peer = new Reconnecting(folder.resolve("receiver"), sender)) {
             Rounds rounds = Rounds.take(
                     settings,
                     1,

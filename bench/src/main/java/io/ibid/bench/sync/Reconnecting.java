@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A peer that has everything of a supplier, behind a slow tap, and leaves and comes back. */
+/** A peer that has everything of a sender, behind a slow tap, and leaves and comes back. */
 final class Reconnecting implements AutoCloseable {
 
     private static final long DELAY_MS = 50;
@@ -14,11 +14,11 @@ final class Reconnecting implements AutoCloseable {
     private final ReceiverProcess receiver;
     private List<Tap.Frame> frames = List.of();
 
-    Reconnecting(Path folder, Supplier supplier) throws IOException, InterruptedException {
-        tap = new Tap(supplier.address(), DELAY_MS);
+    Reconnecting(Path folder, Sender sender) throws IOException, InterruptedException {
+        tap = new Tap(sender.address(), DELAY_MS);
         receiver = new ReceiverProcess();
         receiver.open(folder, tap.address());
-        receiver.sync(supplier.ids().size());
+        receiver.sync(sender.ids().size());
         tap.awaitQuiet(QUIET_MS);
     }
 
@@ -37,7 +37,7 @@ final class Reconnecting implements AutoCloseable {
         return tap.bytes();
     }
 
-    /** Of the last {@link #comeBack}: a request and its answer are one round trip. */
+    /** Of the last {@link #comeBack}: a request and its response are one round trip. */
     double roundTrips() {
         return frames.stream().mapToInt(Tap.Frame::turn).max().orElse(0) / 2.0;
     }

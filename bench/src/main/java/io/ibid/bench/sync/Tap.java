@@ -40,7 +40,7 @@ final class Tap implements AutoCloseable {
     record Frame(boolean isUp, int bytes, int turn) {}
 
     /**
-     * @param target {@code host:port} of the supplier
+     * @param target {@code host:port} of the sender
      * @param delayMs of each frame, each way
      */
     Tap(String target, long delayMs) throws IOException {
@@ -56,7 +56,7 @@ final class Tap implements AutoCloseable {
         return "127.0.0.1:" + server.getLocalPort();
     }
 
-    /** Forgets what was counted. */
+    /** Resets the counts. */
     synchronized void clear() {
         frames.clear();
     }

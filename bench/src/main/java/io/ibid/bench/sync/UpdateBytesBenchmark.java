@@ -26,18 +26,18 @@ record UpdateBytesBenchmark(String name, int documents) implements Benchmark {
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Path folder = settings.folder();
-        try (Supplier supplier = new Supplier(folder.resolve("supplier"), documents);
-                Tap tap = new Tap(supplier.address(), 0);
+        try (Sender sender = new Sender(folder.resolve("sender"), documents);
+                Tap tap = new Tap(sender.address(), 0);
                 ReceiverProcess receiver = new ReceiverProcess()) {
             receiver.open(folder.resolve("receiver"), tap.address());
             receiver.sync(documents);
-            Course course = new Course(supplier, tap);
+            Course course = new Course(sender, tap);
             Rounds rounds = Rounds.take(
                     settings,
                     1,
                     Better.LOWER,
                     List.of(slice -> course.known(), slice -> Course.valueBytes(), slice -> course.fresh()));
-            supplier.checkDurability();
+            sender.checkDurability();
             double value = Course.valueBytes();
             return List.of(
                     rounds.bounded(name, "value", 1, "B", Better.LOWER, GOAL_EXTRA_BYTES + value),
@@ -46,18 +46,18 @@ record UpdateBytesBenchmark(String name, int documents) implements Benchmark {
     }
 
     private static final class Course {
-        private final Supplier supplier;
+        private final Sender sender;
         private final Tap tap;
         private int edits;
         private int next = 1;
 
-        Course(Supplier supplier, Tap tap) {
-            this.supplier = supplier;
+        Course(Sender sender, Tap tap) {
+            this.sender = sender;
             this.tap = tap;
         }
 
         double known() throws InterruptedException {
-            edit(0); // names it, should the session have forgotten its names in a longer pause
+            edit(0); // names it, should the session have reset its dictionaries in a longer pause
             List<Double> bytes = new ArrayList<>();
             for (int i = 0; i < EDITS; i++) {
                 bytes.add((double) edit(0));
@@ -68,7 +68,7 @@ record UpdateBytesBenchmark(String name, int documents) implements Benchmark {
         double fresh() throws InterruptedException {
             List<Double> bytes = new ArrayList<>();
             for (int i = 0; i < EDITS; i++) {
-                bytes.add((double) edit(next++ % supplier.ids().size()));
+                bytes.add((double) edit(next++ % sender.ids().size()));
             }
             return median(bytes);
         }
@@ -76,7 +76,7 @@ record UpdateBytesBenchmark(String name, int documents) implements Benchmark {
         private long edit(int document) throws InterruptedException {
             tap.awaitQuiet(QUIET_MS);
             tap.clear();
-            supplier.update(supplier.ids().get(document), "note", Value.of(text(edits++)));
+            sender.update(sender.ids().get(document), "note", Value.of(text(edits++)));
             Thread.sleep(QUIET_MS);
             tap.awaitQuiet(QUIET_MS);
             return tap.bytes();

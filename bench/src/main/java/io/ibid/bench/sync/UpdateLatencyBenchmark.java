@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One field is changed here; how long until an observer in the other process is told? From the call of the statement on, so both
- * ends' syncs to disk are in it. After each change there is a pause in which nothing is said, so each is the first one after a silence:
+ * One field is changed here; how long until an observer in the other process is notified? From the call of the statement on, so both
+ * ends' fsyncs are in it. After each change there is a pause in which nothing is sent, so each is the first one after a silence:
  * nothing that gathers changes could gain here. The longer the silence, the colder the caches of the processors, ours and the disk's
  * driver's alike; the disk alone has its turn in the same silence.
  *
  * @param pauseMsMax the longest pause, the mean is half of it
- * @param hasGoal whether the row is held to two syncs of the disk and a millisecond
+ * @param hasGoal whether the row is held to two fsyncs and a millisecond
  */
 record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolean hasGoal) implements Benchmark {
 
@@ -36,18 +36,18 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         Path folder = settings.folder();
-        try (Supplier supplier = new Supplier(folder.resolve("supplier"), documents);
+        try (Sender sender = new Sender(folder.resolve("sender"), documents);
                 ReceiverProcess receiver = new ReceiverProcess();
                 DiskSync disk = new DiskSync(folder.resolve("disk"))) {
-            receiver.open(folder.resolve("receiver"), supplier.address());
+            receiver.open(folder.resolve("receiver"), sender.address());
             receiver.sync(documents);
             receiver.checkClock();
-            receiver.observe(supplier.ids().subList(0, OBSERVED));
-            Course course = new Course(supplier, receiver, disk, pauseMsMax);
+            receiver.observe(sender.ids().subList(0, OBSERVED));
+            Course course = new Course(sender, receiver, disk, pauseMsMax);
             course.warmUp();
             Rounds rounds = Rounds.take(
                     settings, SLICES, Better.LOWER, List.of(slice -> course.ours(), slice -> course.disk()));
-            supplier.checkDurability();
+            sender.checkDurability();
             double bound = GOAL_DISK_SYNCS * rounds.median(1) + GOAL_EXTRA_MS;
             return List.of(
                     hasGoal
@@ -58,7 +58,7 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
 
     /** Goes through the rounds; values count up, so that each is seen once. */
     private static final class Course {
-        private final Supplier supplier;
+        private final Sender sender;
         private final ReceiverProcess receiver;
         private final DiskSync disk;
         private final int pauseMsMax;
@@ -66,8 +66,8 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
         private long value;
         private List<Long> diskNanos = new ArrayList<>();
 
-        Course(Supplier supplier, ReceiverProcess receiver, DiskSync disk, int pauseMsMax) {
-            this.supplier = supplier;
+        Course(Sender sender, ReceiverProcess receiver, DiskSync disk, int pauseMsMax) {
+            this.sender = sender;
             this.receiver = receiver;
             this.disk = disk;
             this.pauseMsMax = pauseMsMax;
@@ -80,11 +80,11 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
             }
         }
 
-        /** From the call of the statement until the observer is told. Nanoseconds. */
+        /** From the call of the statement until the observer is notified. Nanoseconds. */
         private long update() throws IOException {
             value++;
             long start = System.nanoTime();
-            supplier.update(supplier.ids().get(random.nextInt(OBSERVED)), "counter", Value.of(value));
+            sender.update(sender.ids().get(random.nextInt(OBSERVED)), "counter", Value.of(value));
 
             ReceiverProcess.Saw saw = receiver.saw();
             if (saw.value() != value) {

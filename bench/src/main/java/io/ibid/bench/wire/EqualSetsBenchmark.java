@@ -71,9 +71,9 @@ record EqualSetsBenchmark(String name, int documents, int differences) implement
                 name, "8-to-16-bytes-each", each, DIFFERENCE_BYTES_FLOOR, "B/difference", Better.LOWER, null));
     }
 
-    /** Whether a peer knows that it has all of its partner's. */
-    private static boolean isComplete(OpenDatabase peer, OpenDatabase partner) {
-        String link = "links.`" + partner.peerKey() + "`.state";
+    /** Whether a peer knows that it has all of its remote peer's. */
+    private static boolean isComplete(OpenDatabase peer, OpenDatabase remote) {
+        String link = "links.`" + remote.peerKey() + "`.state";
         return Peers.number(peer, "SELECT COUNT(*) AS n FROM system:sync_subscriptions WHERE " + link + " = 'complete'")
                 == 1;
     }

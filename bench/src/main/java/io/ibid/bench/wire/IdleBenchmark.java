@@ -14,13 +14,13 @@ import java.util.List;
  * What each end of an idle session keeps in the heap: the same databases connected and not, less what as many links take that carry no session. The second
  * line is all of it, with the link and its thread.
  *
- * @param sessions partners of one peer
+ * @param sessions remote peers of one peer
  */
 record IdleBenchmark(String name, int sessions) implements Benchmark {
     private static final double KIB_MAX = 4;
 
-    /** Ten seconds of silence, four until a session looks at its link, and four until a PING tells the partner. */
-    private static final long FORGOTTEN_AFTER_MS = 19_000;
+    /** Ten seconds of silence, four until a session looks at its link, and four until a PING notifies the remote peer. */
+    private static final long DICTIONARIES_RESET_MS = 19_000;
 
     @Override
     public List<Measurement> run(Settings settings) throws InterruptedException {
@@ -29,22 +29,22 @@ record IdleBenchmark(String name, int sessions) implements Benchmark {
         List<Double> wholeKib = new ArrayList<>();
         try (Peers peers = new Peers()) {
             OpenDatabase hub = peers.open();
-            List<OpenDatabase> partners = new ArrayList<>();
+            List<OpenDatabase> remotes = new ArrayList<>();
             for (int i = 0; i < sessions; i++) {
-                partners.add(peers.open(hub));
+                remotes.add(peers.open(hub));
             }
             Peers.fill(hub, 0, 100);
-            for (OpenDatabase partner : partners) {
-                Peers.await("the documents", () -> Peers.count(partner) == 100);
+            for (OpenDatabase remote : remotes) {
+                Peers.await("the documents", () -> Peers.count(remote) == 100);
             }
             for (int round = 0; round < Math.min(settings.rounds(), 3); round++) {
-                Thread.sleep(FORGOTTEN_AFTER_MS);
+                Thread.sleep(DICTIONARIES_RESET_MS);
                 Heap connected = Heap.now();
-                partners.forEach(partner -> Peers.connect(partner));
+                remotes.forEach(remote -> Peers.connect(remote));
                 Heap taken = connected.minus(Heap.now());
                 kib.add(perEnd(taken.withoutThreads()) - link);
                 wholeKib.add(perEnd(taken.bytes()));
-                partners.forEach(partner -> Peers.connect(partner, hub));
+                remotes.forEach(remote -> Peers.connect(remote, hub));
                 Peers.await(
                         "the sessions",
                         () -> Peers.number(

@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The bytes that each peer of a settled mesh receives while nobody writes, beside those of a pair with one link. They are the frames of the
+ * The bytes that each peer of a stable mesh receives while nobody writes, beside those of a pair with one link. They are the frames of the
  * links, without the headers of TCP and TLS, and without mDNS.
  *
  * @param windowMs the length of a round; a multiple of the keepalive interval

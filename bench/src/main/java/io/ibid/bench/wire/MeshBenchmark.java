@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Documents of 16 KiB of noise, beside which everything else that is said counts little, are written one after another in a ring of peers with a chord
+ * Documents of 16 KiB of noise, beside which everything else that is sent counts little, are written one after another in a ring of peers with a chord
  * for every second one: how often a document travels, beside once to each other peer. After a warm-up in which the mesh learns which of its links are needed.
  *
  * @param units documents of the warm-up, and of each round
@@ -29,16 +29,16 @@ record MeshBenchmark(String name, int peers, int units) implements Benchmark {
         try (Peers opened = new Peers()) {
             List<OpenDatabase> mesh = new ArrayList<>();
             for (int i = 0; i < peers; i++) {
-                List<OpenDatabase> partners = new ArrayList<>();
+                List<OpenDatabase> remotes = new ArrayList<>();
                 if (i > 0) {
-                    partners.add(mesh.get(i - 1));
+                    remotes.add(mesh.get(i - 1));
                 }
                 if (i == peers - 1) {
-                    partners.add(mesh.getFirst());
+                    remotes.add(mesh.getFirst());
                 } else if (i > 2 && i % 2 == 0) {
-                    partners.add(mesh.get(random.nextInt(i - 1)));
+                    remotes.add(mesh.get(random.nextInt(i - 1)));
                 }
-                mesh.add(opened.open(partners.toArray(OpenDatabase[]::new)));
+                mesh.add(opened.open(remotes.toArray(OpenDatabase[]::new)));
             }
             int written = flood(mesh, 0, random);
             for (int round = 0; round < settings.rounds(); round++) {

@@ -22,7 +22,7 @@ final class Peers implements AutoCloseable {
     private static final String DATABASE = "wire";
     private static final long LIMIT_NS = 120_000_000_000L;
     /** Longer than any delay of the connection rule. */
-    private static final long SETTLED_MS = 8_000;
+    private static final long STABLE_MS = 8_000;
 
     private static final int BATCH = 1_000;
     private static final List<String> ANY_PORT = List.of("127.0.0.1:0");
@@ -30,15 +30,15 @@ final class Peers implements AutoCloseable {
     private final List<OpenDatabase> opened = new ArrayList<>();
 
     /** A peer in memory that listens and keeps connections to these. */
-    OpenDatabase open(OpenDatabase... partners) {
-        return wanting("SELECT * FROM c", partners);
+    OpenDatabase open(OpenDatabase... remotes) {
+        return wanting("SELECT * FROM c", remotes);
     }
 
     /** Likewise, but one that wants something else. */
-    OpenDatabase wanting(String query, OpenDatabase... partners) {
+    OpenDatabase wanting(String query, OpenDatabase... remotes) {
         OpenDatabase peer = start(DatabaseOptions.peer(null, DATABASE));
         peer.subscribe(query, Value.Struct.EMPTY, StatementOptions.FLEXIBLE);
-        peer.sync().start(ANY_PORT, addresses(partners));
+        peer.sync().start(ANY_PORT, addresses(remotes));
         return peer;
     }
 
@@ -70,7 +70,7 @@ final class Peers implements AutoCloseable {
         long start = System.nanoTime();
         List<PresenceGraph> before = List.of();
         while (System.nanoTime() - start < LIMIT_NS) {
-            Thread.sleep(SETTLED_MS);
+            Thread.sleep(STABLE_MS);
             List<PresenceGraph> graphs =
                     mesh.stream().map(peer -> peer.mesh().graph()).toList();
             if (graphs.equals(before) && graphs.getFirst().others().size() == size - 1) {
@@ -78,7 +78,7 @@ final class Peers implements AutoCloseable {
             }
             before = graphs;
         }
-        throw new BenchmarkFailure("the mesh has not settled within two minutes");
+        throw new BenchmarkFailure("the mesh has not become stable within two minutes");
     }
 
     /** A server, which writes to the disk and takes everything. */
@@ -95,15 +95,15 @@ final class Peers implements AutoCloseable {
     }
 
     /** Keeps connections to these from now on, and to nobody else. */
-    static void connect(OpenDatabase peer, OpenDatabase... partners) {
-        peer.sync().change(ANY_PORT, addresses(partners), failure -> {
+    static void connect(OpenDatabase peer, OpenDatabase... remotes) {
+        peer.sync().change(ANY_PORT, addresses(remotes), failure -> {
             throw failure;
         });
     }
 
-    private static List<String> addresses(OpenDatabase... partners) {
-        return Arrays.stream(partners)
-                .map(partner -> partner.sync().listening().getFirst())
+    private static List<String> addresses(OpenDatabase... remotes) {
+        return Arrays.stream(remotes)
+                .map(remote -> remote.sync().listening().getFirst())
                 .toList();
     }
 

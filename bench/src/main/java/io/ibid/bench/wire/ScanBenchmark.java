@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A peer comes back after many changes, of which only the last one concerns it: how long it takes to arrive, for each change that its partner had
+ * A peer comes back after many changes, of which only the last one concerns it: how long it takes to arrive, for each change that its remote peer had
  * to look at.
  */
 record ScanBenchmark(String name, int documents) implements Benchmark {

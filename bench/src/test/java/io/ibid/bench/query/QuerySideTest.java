@@ -20,7 +20,7 @@ final class QuerySideTest {
     Path folder;
 
     @Test
-    void both_sides_answer_everything_alike() {
+    void both_sides_return_the_same_results() {
         List<String> ids = Documents.loadedIds(DOCUMENTS);
         List<QueryWork> works = List.of(
                 QueryWork.byId(ids, 5),

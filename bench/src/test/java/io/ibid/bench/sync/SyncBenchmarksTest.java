@@ -60,30 +60,30 @@ final class SyncBenchmarksTest {
     @Test
     @Tag("long")
     void the_tap_counts_what_passes_and_how_often_it_goes_to_and_fro() throws IOException, InterruptedException {
-        try (Supplier supplier = new Supplier(folder.resolve("supplier"), 50);
-                Tap tap = new Tap(supplier.address(), 50);
+        try (Sender sender = new Sender(folder.resolve("sender"), 50);
+                Tap tap = new Tap(sender.address(), 50);
                 ReceiverProcess receiver = new ReceiverProcess()) {
             receiver.checkClock();
             receiver.open(folder.resolve("receiver"), tap.address());
             assertThat(receiver.sync(50).commits()).isEqualTo(1);
-            receiver.observe(supplier.ids().subList(0, 1));
-            // The first change after the download is also answered with credit for the live lane.
-            supplier.update(supplier.ids().getFirst(), "counter", Value.of(6));
+            receiver.observe(sender.ids().subList(0, 1));
+            // The first change after the backfill also brings credit for the live lane.
+            sender.update(sender.ids().getFirst(), "counter", Value.of(6));
             assertThat(receiver.saw().value()).isEqualTo(6);
             tap.awaitQuiet(500);
             tap.clear();
-            supplier.update(supplier.ids().getFirst(), "counter", Value.of(7));
+            sender.update(sender.ids().getFirst(), "counter", Value.of(7));
             assertThat(receiver.saw().value()).isEqualTo(7);
             tap.awaitQuiet(300);
             List<Tap.Frame> frames = tap.frames();
             assertThat(frames).as("%s", frames).extracting(Tap.Frame::isUp).containsExactly(false, true);
             assertThat(frames.get(1).turn()).isEqualTo(frames.get(0).turn() + 1);
-            supplier.checkDurability();
+            sender.checkDurability();
         }
     }
 
     @Test
-    void a_receiver_that_cannot_do_what_it_is_told_says_so() throws IOException {
+    void a_receiver_that_cannot_run_a_command_reports_the_error() throws IOException {
         try (ReceiverProcess receiver = new ReceiverProcess()) {
             assertThatThrownBy(receiver::start)
                     .isInstanceOf(BenchmarkFailure.class)

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The supplying end, in this process: a server with documents, which listens for peers. Confined to one thread. */
-final class Supplier implements AutoCloseable {
+/** The sending end, in this process: a server with documents, which listens for peers. Confined to one thread. */
+final class Sender implements AutoCloseable {
 
     static final String DATABASE = "bench";
 
@@ -25,7 +25,7 @@ final class Supplier implements AutoCloseable {
     private long jsonBytes;
     private long commits;
 
-    Supplier(Path folder, int documents) {
+    Sender(Path folder, int documents) {
         database = OpenDatabase.open(DatabaseOptions.server(folder, DATABASE));
         syncsBefore = database.syncs();
         Documents.load(documents, this::insert);
@@ -64,7 +64,7 @@ final class Supplier implements AutoCloseable {
         try (Execution execution = database.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {
             if (execution.mutatedIds().size() != documents) {
                 throw new BenchmarkFailure(
-                        "the supplier wrote " + execution.mutatedIds().size() + " documents of " + documents);
+                        "the sender wrote " + execution.mutatedIds().size() + " documents of " + documents);
             }
         }
         commits++;
@@ -85,11 +85,11 @@ final class Supplier implements AutoCloseable {
         return database.sync().listening().getFirst();
     }
 
-    /** @throws BenchmarkFailure when a commit was acknowledged without a sync of its own */
+    /** @throws BenchmarkFailure when a commit was acknowledged without an fsync of its own */
     void checkDurability() {
         long syncs = database.syncs() - syncsBefore;
         if (syncs < commits) {
-            throw new BenchmarkFailure("the supplier acknowledged " + commits + " commits with " + syncs + " syncs");
+            throw new BenchmarkFailure("the sender acknowledged " + commits + " commits with " + syncs + " fsyncs");
         }
     }
 

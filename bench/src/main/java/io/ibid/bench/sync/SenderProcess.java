@@ -20,13 +20,13 @@ import java.util.concurrent.TimeUnit;
  * A server with many small documents in a process of its own, which ends with its stdin. Its address is known when it has all of them.
  * Confined to one thread.
  */
-final class SupplierProcess implements AutoCloseable {
+final class SenderProcess implements AutoCloseable {
     private static final int BATCH = 1_000;
 
     private final Process process;
     private final String address;
 
-    SupplierProcess(Path folder, int documents, String heap) throws IOException {
+    SenderProcess(Path folder, int documents, String heap) throws IOException {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
@@ -35,7 +35,7 @@ final class SupplierProcess implements AutoCloseable {
             }
         }
         command.addAll(List.of(heap, "-Dibid.log=WARN", "-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(SupplierProcess.class.getName(), folder.toString(), String.valueOf(documents)));
+        command.addAll(List.of(SenderProcess.class.getName(), folder.toString(), String.valueOf(documents)));
         process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
@@ -43,7 +43,7 @@ final class SupplierProcess implements AutoCloseable {
         String line = answers.readLine();
         if (line == null) {
             process.destroyForcibly();
-            throw new BenchmarkFailure("the supplier has ended before it had its documents");
+            throw new BenchmarkFailure("the sender has ended before it had its documents");
         }
         address = line;
     }
@@ -59,7 +59,7 @@ final class SupplierProcess implements AutoCloseable {
         System.setOut(System.err); // a log may go there
         SmallDocuments documents = new SmallDocuments();
         try (OpenDatabase database =
-                OpenDatabase.open(DatabaseOptions.server(Path.of(arguments[0]), Supplier.DATABASE))) {
+                OpenDatabase.open(DatabaseOptions.server(Path.of(arguments[0]), Sender.DATABASE))) {
             for (int left = Integer.parseInt(arguments[1]); left > 0; left -= BATCH) {
                 insert(database, documents.next(Math.min(left, BATCH)));
             }
