@@ -1,7 +1,7 @@
 package io.ibid.bench.cold;
 
 import io.ibid.bench.BenchmarkFailure;
-import io.ibid.bench.ChildJava;
+import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Documents;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -16,20 +16,10 @@ import java.util.stream.Collectors;
 
 /** An {@link App} in a fresh JVM, without flags for the heap, the collector or the compilers. Confined to one thread. */
 final class AppProcess implements AutoCloseable {
-    /** A process that hangs is ended, which fails the row. */
-    private static final int LIFETIME_MINUTES = 10;
-
-    private final Process process;
-    private final PrintWriter commands;
-    private final BufferedReader responses;
+    private final ChildJvm jvm;
 
     AppProcess(Path folder) throws IOException {
-        process = new ProcessBuilder(ChildJava.command(App.class, List.of(), folder.toString()))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        commands = new PrintWriter(process.outputWriter(StandardCharsets.UTF_8), true);
-        responses = process.inputReader(StandardCharsets.UTF_8);
-        CompletableFuture.delayedExecutor(LIFETIME_MINUTES, TimeUnit.MINUTES).execute(process::destroyForcibly);
+        jvm = new ChildJvm(App.class, List.of(), folder);
     }
 
     /** Makes a database of so many {@link Documents}, in a process of its own. */
@@ -48,37 +38,20 @@ final class AppProcess implements AutoCloseable {
     }
 
     long call(String command, Object argument) {
-        commands.println(command + " " + argument);
-        return read();
+        return Long.parseLong(jvm.call(command + " " + argument));
     }
 
     /** The next number that the application prints. */
     long read() {
-        try {
-            String line = responses.readLine();
-            if (line == null) {
-                throw new BenchmarkFailure("the application has ended without a response");
-            }
-            return Long.parseLong(line);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return Long.parseLong(jvm.readLine());
     }
 
-    /** The processor time of all its threads so far; NaN where the system does not report it. */
     double cpuMs() {
-        return process.info()
-                .totalCpuDuration()
-                .map(time -> time.toNanos() / 1e6)
-                .orElse(Double.NaN);
+        return jvm.processorTime().toNanos() / 1e6;
     }
 
     @Override
     public void close() {
-        commands.close();
-        int code = process.onExit().join().exitValue();
-        if (code != 0) {
-            throw new BenchmarkFailure("the application has ended with the exit code " + code);
-        }
+        jvm.close();
     }
 }

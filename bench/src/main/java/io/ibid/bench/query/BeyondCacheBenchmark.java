@@ -2,7 +2,7 @@ package io.ibid.bench.query;
 
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
-import io.ibid.bench.ChildJava;
+import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
 import java.io.IOException;
@@ -23,23 +23,14 @@ record BeyondCacheBenchmark(String name, int documents) implements Benchmark {
 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
-        List<String> command = ChildJava.command(
+        try (ChildJvm jvm = new ChildJvm(
                 BeyondCacheBenchmark.class,
                 List.of(HEAP),
-                settings.folder().toString(),
-                String.valueOf(settings.rounds()),
-                String.valueOf(settings.warms()),
-                String.valueOf(documents));
-        Process process = new ProcessBuilder(command)
-                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try {
-            if (process.waitFor() != 0) {
-                throw new BenchmarkFailure("the process of " + name + " ended with exit code " + process.exitValue());
-            }
-        } finally {
-            process.destroyForcibly();
+                settings.folder(),
+                settings.rounds(),
+                settings.warms(),
+                documents)) {
+            jvm.awaitExit();
         }
         try (ObjectInputStream in =
                 new ObjectInputStream(Files.newInputStream(settings.folder().resolve(RESULTS)))) {

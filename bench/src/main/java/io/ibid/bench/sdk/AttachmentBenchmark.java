@@ -1,5 +1,6 @@
 package io.ibid.bench.sdk;
 
+import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.Better;
 import io.ibid.bench.Folders;
@@ -53,8 +54,10 @@ record AttachmentBenchmark(String name, long bytes) implements Benchmark {
 
     private Measurement compare(Settings settings, Path folder, String reference, @Nullable Double goal)
             throws IOException, InterruptedException {
-        try (AttachmentProcess process = new AttachmentProcess(folder, bytes)) {
-            return Rounds.take(settings, 1, Better.HIGHER, List.of(slice -> process.fetch(), slice -> process.bare()))
+        try (ChildJvm work = new ChildJvm(AttachmentWork.class, List.of("-Xmx64m"), folder, bytes)) {
+            Rounds.Side fetch = slice -> Double.parseDouble(work.call("fetch"));
+            Rounds.Side bare = slice -> Double.parseDouble(work.call("bare"));
+            return Rounds.take(settings, 1, Better.HIGHER, List.of(fetch, bare))
                     .compare(name, reference, 1, "MB/s", Better.HIGHER, goal);
         }
     }

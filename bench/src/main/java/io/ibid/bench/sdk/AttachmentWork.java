@@ -156,7 +156,7 @@ final class AttachmentWork {
         AttachmentWork work = new AttachmentWork(Path.of(arguments[0]), Long.parseLong(arguments[1]));
         try (BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String line = commands.readLine(); line != null; line = commands.readLine()) {
-                System.out.println("rate " + (line.equals("fetch") ? work.fetch() : work.bare()));
+                System.out.println(line.equals("fetch") ? work.fetch() : work.bare());
             }
         }
         work.sender.close();

@@ -3,7 +3,7 @@ package io.ibid.bench.sdk;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
-import io.ibid.bench.ChildJava;
+import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
@@ -37,22 +37,15 @@ record FirstQueryBenchmark(String name) implements Benchmark {
                 rounds.compare(name, "until-open", 2, "ms", Better.LOWER, null));
     }
 
-    private static double millis(Path folder, FirstQuery.Stage last) throws IOException, InterruptedException {
-        List<String> command = ChildJava.command(FirstQuery.class, List.of(), folder.toString(), last.name());
+    private static double millis(Path folder, FirstQuery.Stage last) throws IOException {
         long startedNs = System.nanoTime();
-        Process process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        try (BufferedReader out =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
-            String said = out.readLine();
+        try (ChildJvm program = new ChildJvm(FirstQuery.class, List.of(), folder, last)) {
+            String reached = program.readLine();
             double tookMs = (System.nanoTime() - startedNs) / 1e6;
-            if (!last.name().equals(said) || process.waitFor() != 0) {
-                throw new BenchmarkFailure("the small program says: " + said);
+            if (!last.name().equals(reached)) {
+                throw new BenchmarkFailure("the small program has printed " + reached + " instead of " + last);
             }
             return tookMs;
-        } finally {
-            process.destroyForcibly();
         }
     }
 }

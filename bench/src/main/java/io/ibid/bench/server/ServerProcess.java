@@ -3,7 +3,7 @@ package io.ibid.bench.server;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.bench.BenchmarkFailure;
-import io.ibid.bench.ChildJava;
+import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Heap;
 import io.ibid.core.value.Value;
 import io.ibid.server.tls.TlsChoice;
@@ -22,14 +22,13 @@ import java.util.stream.Stream;
 
 /**
  * A server in a process of its own, so that its memory and its open files are apart from the devices'. It has one order for each
- * of {@link #STORES} stores. It prints its port, answers each {@link Gauge} on stdin with a number, and ends with its stdin. Confined to
+ * of {@link #STORES} stores. It prints its port, responds to each {@link Gauge} on stdin with a number, and ends with its stdin. Confined to
  * one thread.
  */
 final class ServerProcess implements AutoCloseable {
     static final int STORES = 100;
     static final long HEAP_BYTES = 1L << 30;
 
-    private static final long EXIT_SECONDS = 30;
 
     enum Gauge {
         /** Live objects, which include the stacks of virtual threads, and direct buffers. */
@@ -37,7 +36,7 @@ final class ServerProcess implements AutoCloseable {
         CONNECTED_DEVICES
     }
 
-    private final Process process;
+    private final ChildJvm jvm;
     private final int port;
     private final boolean hasTls;
 
@@ -48,46 +47,25 @@ final class ServerProcess implements AutoCloseable {
                 .filter(flag -> flag.endsWith("UseCompactObjectHeaders"));
         List<String> options = Stream.concat(objectLayout, Stream.of("-Xms" + HEAP_BYTES, "-Xmx" + HEAP_BYTES))
                 .toList();
-        process = new ProcessBuilder(
-                        ChildJava.command(ServerProcess.class, options, folder.toString(), String.valueOf(hasTls)))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        port = (int) readNumber();
+        jvm = new ChildJvm(ServerProcess.class, options, folder, hasTls);
+        port = Integer.parseInt(jvm.readLine());
     }
 
     HttpConnection connect() throws IOException {
         return new HttpConnection(port, hasTls ? HttpConnection.Kind.TLS_CHANNEL : HttpConnection.Kind.CHANNEL);
     }
 
-    long read(Gauge gauge) throws IOException {
-        process.outputWriter(UTF_8).append(gauge.name()).append('\n').flush();
-        return readNumber();
+    long read(Gauge gauge) {
+        return Long.parseLong(jvm.call(gauge.name()));
     }
 
     Duration processorTime() {
-        return process.info()
-                .totalCpuDuration()
-                .orElseThrow(() -> new BenchmarkFailure("cannot read the processor time of the server process"));
-    }
-
-    private long readNumber() throws IOException {
-        String line = process.inputReader(UTF_8).readLine();
-        if (line == null) {
-            throw new BenchmarkFailure("the server process has ended; its error is above");
-        }
-        return Long.parseLong(line);
+        return jvm.processorTime();
     }
 
     @Override
-    public void close() throws IOException {
-        process.getOutputStream().close();
-        try {
-            process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } finally {
-            process.destroyForcibly().onExit().join();
-        }
+    public void close() {
+        jvm.close();
     }
 
     /** The process itself. */

@@ -1,5 +1,6 @@
 package io.ibid.bench.sync;
 
+import io.ibid.bench.ChildJvm;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Folders;
 import io.ibid.bench.store.PutSizes;
@@ -20,9 +21,7 @@ final class ReceiverProcess implements AutoCloseable {
     private static final String HEAP = "-Xmx256m";
     private static final int CLOCK_TRIES = 20;
 
-    private final Process process;
-    private final PrintStream commands;
-    private final BufferedReader answers;
+    private final ChildJvm jvm;
 
     ReceiverProcess() throws IOException {
         this(HEAP);
@@ -30,28 +29,15 @@ final class ReceiverProcess implements AutoCloseable {
 
     /** @param heap a flag of the virtual machine */
     ReceiverProcess(String heap) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (flag.startsWith("--")) {
-                command.add(flag);
-            }
-        }
-        command.addAll(List.of(
-                heap, "-Dibid.log=WARN", "-cp", System.getProperty("java.class.path"), Receiver.class.getName()));
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        commands = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-        answers = new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
+        jvm = new ChildJvm(Receiver.class, List.of(heap));
     }
 
     /** What a sync has cost: nanoseconds from the dialling to the last document, commits and syncs of the receiver. */
     record Synced(long nanos, long commits, long syncs) {}
 
     /** Opens a database in the folder, with one subscription for all orders. */
-    void open(Path folder, String sender) throws IOException {
-        ask("open " + folder + " " + sender);
+    void open(Path folder, String sender) {
+        call("open " + folder + " " + sender);
     }
 
     /**
@@ -59,8 +45,8 @@ final class ReceiverProcess implements AutoCloseable {
      *
      * @throws BenchmarkFailure when a commit was acknowledged without an fsync of its own
      */
-    Synced sync(int documents) throws IOException {
-        String[] words = ask("sync " + documents);
+    Synced sync(int documents) {
+        String[] words = call("sync " + documents);
         Synced synced = new Synced(Long.parseLong(words[1]), Long.parseLong(words[2]), Long.parseLong(words[3]));
         if (synced.syncs() < synced.commits()) {
             throw new BenchmarkFailure(
@@ -70,17 +56,17 @@ final class ReceiverProcess implements AutoCloseable {
     }
 
     /** Dials. */
-    void start() throws IOException {
-        ask("start");
+    void start() {
+        call("start");
     }
 
     /** Ends the session. */
-    void stop() throws IOException {
-        ask("stop");
+    void stop() {
+        call("stop");
     }
 
-    void observe(List<String> ids) throws IOException {
-        ask("observe " + String.join(" ", ids));
+    void observe(List<String> ids) {
+        call("observe " + String.join(" ", ids));
         for (int i = 0; i < ids.size(); i++) {
             saw();
         }
@@ -90,19 +76,19 @@ final class ReceiverProcess implements AutoCloseable {
     record Saw(long value, long nanos) {}
 
     /** Waits for the next report of an observer. */
-    Saw saw() throws IOException {
-        String[] words = read("saw");
+    Saw saw() {
+        String[] words = words(jvm.readLine(), "saw");
         return new Saw(Long.parseLong(words[1]), Long.parseLong(words[2]));
     }
 
     void close(Path folder) throws IOException {
-        ask("close");
+        call("close");
         Folders.delete(folder);
     }
 
     /** The reference: reads the same documents from a socket and puts them into RocksDB; gives nanoseconds. */
     long raw(Path folder, int port, int documents, PutSizes sizes) throws IOException {
-        String[] words = ask("raw " + folder + " " + port + " " + documents + " " + sizes.documentKeyBytes() + " "
+        String[] words = call("raw " + folder + " " + port + " " + documents + " " + sizes.documentKeyBytes() + " "
                 + sizes.documentValueBytes() + " " + sizes.changeKeyBytes() + " " + sizes.changeValueBytes());
         Folders.delete(folder);
         return Long.parseLong(words[1]);
@@ -113,44 +99,30 @@ final class ReceiverProcess implements AutoCloseable {
      *
      * @throws BenchmarkFailure when they do not
      */
-    void checkClock() throws IOException {
+    void checkClock() {
         for (int i = 0; i < CLOCK_TRIES; i++) {
             long before = System.nanoTime();
-            long there = Long.parseLong(ask("clock")[1]);
+            long there = Long.parseLong(call("clock")[1]);
             if (there < before || there > System.nanoTime()) {
                 throw new BenchmarkFailure("this system's processes do not share a clock");
             }
         }
     }
 
-    private String[] ask(String command) throws IOException {
-        commands.println(command);
-        return read("ok");
+    private String[] call(String command) {
+        return words(jvm.call(command), "ok");
     }
 
-    private String[] read(String first) throws IOException {
-        String line = answers.readLine();
-        if (line == null) {
-            throw new BenchmarkFailure("the receiver has ended");
-        }
+    private static String[] words(String line, String expectedFirst) {
         String[] words = line.split(" ");
-        if (!words[0].equals(first)) {
-            throw new BenchmarkFailure("the receiver says: " + line);
+        if (!words[0].equals(expectedFirst)) {
+            throw new BenchmarkFailure("the receiver has responded with: " + line);
         }
         return words;
     }
 
     @Override
-    public void close() throws IOException {
-        commands.close();
-        try {
-            if (!process.waitFor(20, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
-        answers.close();
+    public void close() {
+        jvm.close();
     }
 }

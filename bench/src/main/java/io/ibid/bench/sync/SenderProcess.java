@@ -1,5 +1,6 @@
 package io.ibid.bench.sync;
 
+import io.ibid.bench.ChildJvm;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents.Document;
 import io.ibid.core.value.Value;
@@ -23,29 +24,12 @@ import java.util.concurrent.TimeUnit;
 final class SenderProcess implements AutoCloseable {
     private static final int BATCH = 1_000;
 
-    private final Process process;
+    private final ChildJvm jvm;
     private final String address;
 
     SenderProcess(Path folder, int documents, String heap) throws IOException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
-            if (flag.startsWith("--")) {
-                command.add(flag);
-            }
-        }
-        command.addAll(List.of(heap, "-Dibid.log=WARN", "-cp", System.getProperty("java.class.path")));
-        command.addAll(List.of(SenderProcess.class.getName(), folder.toString(), String.valueOf(documents)));
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
-        BufferedReader answers = process.inputReader(StandardCharsets.UTF_8);
-        String line = answers.readLine();
-        if (line == null) {
-            process.destroyForcibly();
-            throw new BenchmarkFailure("the sender has ended before it had its documents");
-        }
-        address = line;
+        jvm = new ChildJvm(SenderProcess.class, List.of(heap), folder, documents);
+        address = jvm.readLine();
     }
 
     /** {@code host:port} for peers. */
@@ -83,15 +67,7 @@ final class SenderProcess implements AutoCloseable {
     }
 
     @Override
-    public void close() throws IOException {
-        process.getOutputStream().close();
-        try {
-            if (!process.waitFor(20, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+    public void close() {
+        jvm.close();
     }
 }

@@ -1,0 +1,108 @@
+package io.ibid.bench;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A program of this module in a JVM like this one. It reads commands from stdin, responds in lines on stdout, and ends with its stdin, so
+ * it does not outlive this JVM. Its errors go to this JVM's stderr. Confined to one thread.
+ */
+public final class ChildJvm implements AutoCloseable {
+    /** A program that hangs is killed, which fails its benchmark. */
+    private static final long RESPONSE_MINUTES = 10;
+
+    private static final long EXIT_SECONDS = 60;
+
+    private final String name;
+    private final Process process;
+    private final PrintWriter commands;
+    private final BufferedReader responses;
+
+    /** @param options for the JVM */
+    public ChildJvm(Class<?> program, List<String> options, Object... arguments) throws IOException {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        for (String flag : ManagementFactory.getRuntimeMXBean().getInputArguments()) {
+            if (flag.startsWith("--")) { // newer JDKs need these to load native code
+                command.add(flag);
+            }
+        }
+        command.addAll(options);
+        command.addAll(List.of("-Dibid.log=WARN", "-cp", System.getProperty("java.class.path"), program.getName()));
+        for (Object argument : arguments) {
+            command.add(argument.toString());
+        }
+        name = "the process of " + program.getSimpleName();
+        process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        commands = new PrintWriter(process.outputWriter(UTF_8), true);
+        responses = process.inputReader(UTF_8);
+    }
+
+    /** Sends a line, and returns the next line of the program. */
+    public String call(String command) {
+        commands.println(command);
+        return readLine();
+    }
+
+    /** @throws BenchmarkFailure if the program has ended */
+    public String readLine() {
+        CompletableFuture<Boolean> hasResponded = new CompletableFuture<>();
+        var unused = hasResponded.completeOnTimeout(false, RESPONSE_MINUTES, TimeUnit.MINUTES).thenAccept(inTime -> {
+            if (!inTime) {
+                process.destroyForcibly();
+            }
+        });
+        try {
+            String line = responses.readLine();
+            if (line == null) {
+                throw new BenchmarkFailure(
+                        name + " has ended, or did not respond within " + RESPONSE_MINUTES + " minutes");
+            }
+            return line;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            hasResponded.complete(true);
+        }
+    }
+
+    /** For a program that ends by itself. */
+    public void awaitExit() throws InterruptedException {
+        process.waitFor();
+    }
+
+    /** Of all its threads, so far. */
+    public Duration processorTime() {
+        return process.info()
+                .totalCpuDuration()
+                .orElseThrow(() -> new BenchmarkFailure("cannot read the processor time of " + name));
+    }
+
+    /** @throws BenchmarkFailure if the program fails, or has to be killed */
+    @Override
+    public void close() {
+        commands.close();
+        try {
+            process.waitFor(EXIT_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        int code = process.destroyForcibly().onExit().join().exitValue();
+        if (code != 0) {
+            throw new BenchmarkFailure(name + " has ended with the exit code " + code);
+        }
+    }
+}
