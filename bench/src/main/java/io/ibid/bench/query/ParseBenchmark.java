@@ -1,5 +1,6 @@
 package io.ibid.bench.query;
 
+import io.ibid.bench.side.SqliteSide;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
@@ -49,7 +50,7 @@ record ParseBenchmark(String name) implements Benchmark {
 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
-        try (SqliteSide sqlite = new SqliteSide(settings.folder().resolve("sqlite"))) {
+        try (SqliteSide sqlite = new SqliteSide(settings.folder().resolve("sqlite"), SqliteSide.Layout.BINARY)) {
             sqlite.index();
             Rounds rounds = Rounds.take(
                     settings,

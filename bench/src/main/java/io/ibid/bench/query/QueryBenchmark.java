@@ -1,5 +1,11 @@
 package io.ibid.bench.query;
 
+import io.ibid.bench.side.IbidSide;
+import io.ibid.bench.side.SqliteSide;
+import io.ibid.bench.side.RocksSide;
+import io.ibid.bench.side.QuerySide;
+import io.ibid.bench.side.PutSizes;
+import io.ibid.peer.rocksdb.Profile;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
@@ -36,12 +42,13 @@ record QueryBenchmark(
     /** Loads the sides once, and measures the rows in their order. */
     static List<Measurement> run(List<QueryBenchmark> rows, int documents, Settings settings)
             throws IOException, InterruptedException {
-        try (QuerySide ours = new IbidSide(settings.folder().resolve("ours"));
-                QuerySide sqlite = new SqliteSide(settings.folder().resolve("sqlite"));
-                QuerySide floor = new RocksFloor(settings.folder().resolve("rocksdb"))) {
+        PutSizes sizes = PutSizes.learn(settings.folder().resolve("sample"));
+        try (QuerySide ours = new IbidSide(settings.folder().resolve("ours"), Profile.SMALL);
+                QuerySide sqlite = new SqliteSide(settings.folder().resolve("sqlite"), SqliteSide.Layout.BINARY);
+                QuerySide floor = new RocksSide(settings.folder().resolve("rocksdb"), Profile.SMALL, sizes, true)) {
             for (QuerySide side : List.of(ours, sqlite, floor)) {
                 QueryWork.load(side, documents);
-                side.checkDurability();
+                side.checkDurability(1);
             }
             List<Measurement> lines = new ArrayList<>();
             for (QueryBenchmark row : rows) {
@@ -75,7 +82,7 @@ record QueryBenchmark(
         QueryWork.Done done = work.run(side);
         long nanos = System.nanoTime() - start;
         if (job.writes()) {
-            side.checkDurability();
+            side.checkDurability(1);
         }
         Long other = checksums.put(slice, done.checksum());
         if (other != null && other != done.checksum()) {

@@ -1,5 +1,6 @@
 package io.ibid.bench.query;
 
+import io.ibid.bench.side.QuerySide;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;
 import java.util.ArrayList;
@@ -14,7 +15,6 @@ import java.util.Random;
  */
 record QueryWork(String unit, boolean writes, Slices slices) {
 
-    /** Seed of the documents that are loaded before the first round. */
     private static final int QUANTITIES = 20;
 
     private static final int RATINGS = 5;

@@ -1,5 +1,9 @@
 package io.ibid.bench.store;
 
+import io.ibid.bench.side.IbidSide;
+import io.ibid.bench.side.RocksSide;
+import io.ibid.bench.side.StoreSide;
+import io.ibid.bench.side.PutSizes;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.Better;
 import io.ibid.bench.Documents;
@@ -23,7 +27,7 @@ record OpenBenchmark(String name, Profile profile) implements Benchmark {
         Path folder = settings.folder();
         PutSizes sizes = PutSizes.learn(folder.resolve("sample"));
         Supplier<StoreSide> ours = () -> new IbidSide(folder.resolve("ours"), profile);
-        Supplier<StoreSide> rocks = () -> new RocksSide(folder.resolve("rocksdb"), profile, sizes);
+        Supplier<StoreSide> rocks = () -> new RocksSide(folder.resolve("rocksdb"), profile, sizes, false);
         for (Supplier<StoreSide> opener : List.of(ours, rocks)) {
             try (StoreSide side = opener.get()) {
                 Documents.load(DOCUMENTS, side::insert);

@@ -1,5 +1,6 @@
 package io.ibid.bench.store;
 
+import io.ibid.bench.side.StoreSide;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;

@@ -1,5 +1,10 @@
 package io.ibid.bench.store;
 
+import io.ibid.bench.side.IbidSide;
+import io.ibid.bench.side.SqliteSide;
+import io.ibid.bench.side.RocksSide;
+import io.ibid.bench.side.StoreSide;
+import io.ibid.bench.side.PutSizes;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.Better;
 import io.ibid.bench.Documents;
@@ -46,9 +51,9 @@ record WorkBenchmark(
         DiskFloor rowidFloor = new DiskFloor(folder.resolve("floor-rowid"), commitBytes(job));
         DiskFloor treeFloor = new DiskFloor(folder.resolve("floor-tree"), commitBytes(job));
         try (IbidSide ours = new IbidSide(folder.resolve("ours"), profile);
-                SqliteSide rowid = new SqliteSide(folder.resolve("sqlite-rowid"), true);
-                SqliteSide tree = new SqliteSide(folder.resolve("sqlite-tree"), false);
-                RocksSide rocks = new RocksSide(folder.resolve("rocksdb"), profile, sizes)) {
+                SqliteSide rowid = new SqliteSide(folder.resolve("sqlite-rowid"), SqliteSide.Layout.TEXT);
+                SqliteSide tree = new SqliteSide(folder.resolve("sqlite-tree"), SqliteSide.Layout.TEXT_WITHOUT_ROWID);
+                RocksSide rocks = new RocksSide(folder.resolve("rocksdb"), profile, sizes, false)) {
             List<Rounds.Side> turns = new ArrayList<>();
             for (StoreSide side : List.of(ours, rowid, tree, rocks)) {
                 Documents.load(job.loaded(), side::insert);

@@ -5,7 +5,7 @@ import io.ibid.bench.Better;
 import io.ibid.bench.Figure;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
-import io.ibid.bench.store.PutSizes;
+import io.ibid.bench.side.PutSizes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.ibid.bench.sync;
 
-import io.ibid.bench.store.PutSizes;
+import io.ibid.bench.side.PutSizes;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

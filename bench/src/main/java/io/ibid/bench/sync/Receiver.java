@@ -1,6 +1,6 @@
 package io.ibid.bench.sync;
 
-import io.ibid.bench.store.PutSizes;
+import io.ibid.bench.side.PutSizes;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Observer;

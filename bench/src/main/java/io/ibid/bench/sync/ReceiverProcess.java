@@ -3,7 +3,7 @@ package io.ibid.bench.sync;
 import io.ibid.bench.ChildJvm;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Folders;
-import io.ibid.bench.store.PutSizes;
+import io.ibid.bench.side.PutSizes;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;

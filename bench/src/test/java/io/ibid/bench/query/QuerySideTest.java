@@ -2,6 +2,9 @@ package io.ibid.bench.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.bench.side.IbidSide;
+import io.ibid.bench.side.SqliteSide;
+import io.ibid.peer.rocksdb.Profile;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
@@ -33,8 +36,8 @@ final class QuerySideTest {
                 QueryWork.update(),
                 QueryWork.insert(10),
                 QueryWork.equal(5));
-        try (IbidSide ours = new IbidSide(folder.resolve("ours"));
-                SqliteSide sqlite = new SqliteSide(folder.resolve("sqlite"))) {
+        try (IbidSide ours = new IbidSide(folder.resolve("ours"), Profile.SMALL);
+                SqliteSide sqlite = new SqliteSide(folder.resolve("sqlite"), SqliteSide.Layout.BINARY)) {
             QueryWork.load(ours, DOCUMENTS);
             QueryWork.load(sqlite, DOCUMENTS);
             for (int slice = 0; slice < works.size(); slice++) {
@@ -46,15 +49,15 @@ final class QuerySideTest {
                 assertThat(done.operations()).isPositive();
                 assertThat(done.checksum()).isNotZero();
             }
-            ours.checkDurability();
-            sqlite.checkDurability();
+            ours.checkDurability(1);
+            sqlite.checkDurability(1);
         }
     }
 
     @Test
     void the_reference_reads_its_indexes_and_nothing_else_where_that_is_enough() {
         String ofQuantity = " FROM orders WHERE document ->> '$.quantity' = 1 AND document ->> '$.rating' = 1";
-        try (SqliteSide sqlite = new SqliteSide(folder)) {
+        try (SqliteSide sqlite = new SqliteSide(folder, SqliteSide.Layout.BINARY)) {
             sqlite.insert(new Documents(1).next(50));
             sqlite.index();
             assertThat(sqlite.plan("SELECT json(document)" + ofQuantity)).contains("USING INDEX by_quantity");

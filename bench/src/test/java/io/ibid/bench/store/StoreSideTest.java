@@ -3,6 +3,11 @@ package io.ibid.bench.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.bench.side.IbidSide;
+import io.ibid.bench.side.SqliteSide;
+import io.ibid.bench.side.RocksSide;
+import io.ibid.bench.side.StoreSide;
+import io.ibid.bench.side.PutSizes;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;
@@ -29,10 +34,10 @@ final class StoreSideTest {
         PutSizes sizes = PutSizes.learn(folder.resolve("sample"));
         return Stream.of(
                 DynamicTest.dynamicTest("Ibid", () -> use(new IbidSide(folder.resolve("ours"), Profile.SMALL))),
-                DynamicTest.dynamicTest("SQLite with rowid", () -> use(new SqliteSide(folder.resolve("rowid"), true))),
-                DynamicTest.dynamicTest("SQLite without", () -> use(new SqliteSide(folder.resolve("tree"), false))),
+                DynamicTest.dynamicTest("SQLite with rowid", () -> use(new SqliteSide(folder.resolve("rowid"), SqliteSide.Layout.TEXT))),
+                DynamicTest.dynamicTest("SQLite without", () -> use(new SqliteSide(folder.resolve("tree"), SqliteSide.Layout.TEXT_WITHOUT_ROWID))),
                 DynamicTest.dynamicTest(
-                        "RocksDB", () -> use(new RocksSide(folder.resolve("rocks"), Profile.SERVER, sizes))));
+                        "RocksDB", () -> use(new RocksSide(folder.resolve("rocks"), Profile.SERVER, sizes, false))));
     }
 
     private static void use(StoreSide side) {

@@ -1,4 +1,4 @@
-package io.ibid.bench.store;
+package io.ibid.bench.side;
 
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents;

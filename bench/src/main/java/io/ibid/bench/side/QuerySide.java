@@ -1,16 +1,13 @@
-package io.ibid.bench.query;
+package io.ibid.bench.side;
 
 import io.ibid.bench.Documents.Document;
 import java.util.List;
 
 /**
  * A store of orders under measurement, open on a folder of its own, with two indexes: on {@code quantity}, {@code rating}, {@code price},
- * and on {@code price}. What reads returns a checksum of all results. One thread.
+ * and on {@code price}. What reads returns a checksum of all results. Only the methods of {@link StoreSide} are thread-safe.
  */
-interface QuerySide extends AutoCloseable {
-
-    /** Inserts new documents in one durable transaction. */
-    void insert(List<Document> documents);
+public interface QuerySide extends StoreSide {
 
     /** Makes both indexes. */
     void index();
@@ -38,12 +35,6 @@ interface QuerySide extends AutoCloseable {
 
     /** Gives the documents of one quantity and rating another note, in one durable transaction; returns how many. */
     long update(int quantity, int rating, String note);
-
-    /** Fails when something acknowledged so far was not made durable. */
-    void checkDurability();
-
-    @Override
-    void close();
 
     /** What one whole document adds to a checksum. */
     static long document(int fields, double price, long weight) {

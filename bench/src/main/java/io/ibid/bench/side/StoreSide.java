@@ -1,11 +1,11 @@
-package io.ibid.bench.store;
+package io.ibid.bench.side;
 
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents.Document;
 import java.util.List;
 
 /** A store under measurement, open on a folder of its own. Thread-safe. */
-interface StoreSide extends AutoCloseable {
+public interface StoreSide extends AutoCloseable {
 
     /** Inserts new documents in one durable transaction. */
     void insert(List<Document> documents);

@@ -1,5 +1,7 @@
-package io.ibid.bench.query;
+package io.ibid.bench.side;
 
+import io.ibid.peer.rocksdb.Profile;
+import java.util.concurrent.atomic.AtomicLong;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents.Document;
 import io.ibid.core.query.data.ResultRow;
@@ -13,15 +15,18 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 
 /** Ours: whole statements through the blocking call, as an app makes them; every row is decoded. */
-final class IbidSide implements QuerySide {
+public final class IbidSide implements QuerySide {
+    private static final String BY_ID = "SELECT * FROM orders WHERE _id = :id";
     private static final String OF_QUANTITY = " FROM orders WHERE quantity = :quantity AND rating = :rating";
 
     private final OpenDatabase database;
     private final long syncsBefore;
-    private long acknowledged;
+    private final AtomicLong acknowledged = new AtomicLong();
 
-    IbidSide(Path folder) {
-        database = OpenDatabase.open(DatabaseOptions.peer(folder, "bench"));
+    public IbidSide(Path folder, Profile profile) {
+        DatabaseOptions small = DatabaseOptions.peer(folder, "bench");
+        database = OpenDatabase.open(
+                new DatabaseOptions(folder, "bench", profile, false, small.workers(), small.environment()));
         syncsBefore = database.syncs();
     }
 
@@ -36,6 +41,26 @@ final class IbidSide implements QuerySide {
     }
 
     @Override
+    public void update(String id, long value) {
+        Value.Struct arguments = Value.Struct.builder(2)
+                .put("id", Value.of(id))
+                .put("value", Value.of(value))
+                .build();
+        if (write("UPDATE orders SET counter = :value WHERE _id = :id", arguments) != 1) {
+            throw new BenchmarkFailure("Ibid did not find " + id);
+        }
+    }
+
+    @Override
+    public int select(String id) {
+        int fields = (int) sum(BY_ID, arguments("id", Value.of(id)), IbidSide::fields);
+        if (fields == 0) {
+            throw new BenchmarkFailure("Ibid did not find " + id);
+        }
+        return fields;
+    }
+
+    @Override
     public void index() {
         write("CREATE INDEX by_quantity ON orders (quantity, rating, price)", Value.Struct.EMPTY);
         write("CREATE INDEX by_price ON orders (price)", Value.Struct.EMPTY);
@@ -43,7 +68,7 @@ final class IbidSide implements QuerySide {
 
     @Override
     public long byId(String id) {
-        return sum("SELECT * FROM orders WHERE _id = :id", arguments("id", Value.of(id)), IbidSide::document);
+        return sum(BY_ID, arguments("id", Value.of(id)), IbidSide::document);
     }
 
     @Override
@@ -120,14 +145,18 @@ final class IbidSide implements QuerySide {
     }
 
     private static long document(Value.Struct document) {
+        return QuerySide.document(fields(document), number(document, "price"), (long) number(document, "weight"));
+    }
+
+    private static int fields(Value.Struct document) {
         int fields = 0;
         for (int i = 0; i < document.size(); i++) {
             fields += document.value(i) == Value.MISSING ? 0 : 1;
         }
-        return QuerySide.document(fields, number(document, "price"), (long) number(document, "weight"));
+        return fields;
     }
 
-    private static double number(Value.Struct row, String name) {
+    static double number(Value.Struct row, String name) {
         return switch (row.get(name)) {
             case Value.Int(long value) -> value;
             case Value.Float(double value) -> value;
@@ -154,17 +183,14 @@ final class IbidSide implements QuerySide {
 
     private long write(String statement, Value.Struct arguments) {
         try (Execution execution = database.execute(statement, arguments, ExecuteOptions.FLEXIBLE)) {
-            acknowledged++;
+            acknowledged.incrementAndGet();
             return execution.mutatedIds().size();
         }
     }
 
     @Override
-    public void checkDurability() {
-        long syncs = database.syncs() - syncsBefore;
-        if (syncs < acknowledged) {
-            throw new BenchmarkFailure("Ibid acknowledged " + acknowledged + " commits with " + syncs + " fsyncs");
-        }
+    public void checkDurability(int threads) {
+        StoreSide.checkSyncs("Ibid", acknowledged.get(), database.syncs() - syncsBefore, threads);
     }
 
     @Override

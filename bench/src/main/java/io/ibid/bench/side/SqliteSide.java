@@ -1,11 +1,12 @@
-package io.ibid.bench.query;
+package io.ibid.bench.side;
 
+import java.nio.file.Files;
+import java.sql.DriverManager;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents.Document;
-import io.ibid.bench.SqliteFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -16,10 +17,11 @@ import java.sql.Statement;
 import java.util.List;
 
 /**
- * SQLite as an app would use it for documents that it queries: binary JSON in a column, indexes on expressions, prepared statements, a
- * write-ahead log with an fsync at every commit, and as much cache as ours. A whole document is parsed once, by Jackson.
+ * SQLite as an app would use it for documents: JSON in a column, indexes on expressions, prepared statements, a write-ahead log with an
+ * fsync at every commit, and as much cache as ours. A whole document is parsed once, by Jackson. Threads share one connection and take
+ * turns, which is faster than one connection each: those find the database busy and sleep.
  */
-final class SqliteSide implements QuerySide {
+public final class SqliteSide implements QuerySide {
     private static final long CACHE_KIB =
             Math.min(128 << 10, Runtime.getRuntime().maxMemory() / 32 >> 10);
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -27,13 +29,36 @@ final class SqliteSide implements QuerySide {
     private static final String OF_QUANTITY =
             " FROM orders WHERE document ->> '$.quantity' = ? AND document ->> '$.rating' = ?";
 
-    static final String JOINED = "SELECT a.id, b.document ->> '$.price', b.document ->> '$.weight' FROM orders a"
+    public static final String JOINED = "SELECT a.id, b.document ->> '$.price', b.document ->> '$.weight' FROM orders a"
             + " JOIN orders b ON b.document ->> '$.price' = a.document ->> '$.price'"
             + " WHERE a.document ->> '$.quantity' = ? AND a.document ->> '$.rating' = ?";
 
-    private final Path file;
+    private static final int SYNCHRONOUS_FULL = 2;
+
+    /** Text is faster to write and to read whole, and binary JSON is faster to query. */
+    public enum Layout {
+        /** The key is SQLite's hidden number, and the id is in an index. */
+        TEXT("TEXT NOT NULL)", "?", "document", "json_set"),
+        /** The table is a tree by id. */
+        TEXT_WITHOUT_ROWID("TEXT NOT NULL) WITHOUT ROWID", "?", "document", "json_set"),
+        BINARY("BLOB NOT NULL)", "jsonb(?)", "json(document)", "jsonb_set");
+
+        private final String columnType;
+        private final String written;
+        private final String read;
+        private final String set;
+
+        Layout(String columnType, String written, String read, String set) {
+            this.columnType = columnType;
+            this.written = written;
+            this.read = read;
+            this.set = set;
+        }
+    }
+
     private final Connection connection;
     private final PreparedStatement insert;
+    private final PreparedStatement updateById;
     private final PreparedStatement byId;
     private final PreparedStatement equal;
     private final PreparedStatement covered;
@@ -43,25 +68,31 @@ final class SqliteSide implements QuerySide {
     private final PreparedStatement joined;
     private final PreparedStatement update;
 
-    SqliteSide(Path folder) {
-        file = folder.resolve("bench.sqlite");
+    public SqliteSide(Path folder, Layout layout) {
+        Path file = folder.resolve("bench.sqlite");
         try {
-            connection = SqliteFile.open(file, setup -> {
-                setup.execute("PRAGMA cache_size=-" + CACHE_KIB);
-                setup.execute("CREATE TABLE orders (id TEXT PRIMARY KEY NOT NULL, document BLOB NOT NULL)");
-            });
-            insert = connection.prepareStatement("INSERT INTO orders (id, document) VALUES (?, jsonb(?))");
-            byId = connection.prepareStatement("SELECT json(document) FROM orders WHERE id = ?");
-            equal = connection.prepareStatement("SELECT json(document)" + OF_QUANTITY);
+            Files.createDirectories(folder);
+            connection = DriverManager.getConnection("jdbc:sqlite:" + file);
+            execute("PRAGMA journal_mode=WAL");
+            execute("PRAGMA synchronous=FULL");
+            execute("PRAGMA cache_size=-" + CACHE_KIB);
+            execute("CREATE TABLE orders (id TEXT PRIMARY KEY NOT NULL, document " + layout.columnType);
+            connection.setAutoCommit(false);
+            String whole = "SELECT " + layout.read;
+            String set = "UPDATE orders SET document = " + layout.set;
+            insert = connection.prepareStatement("INSERT INTO orders (id, document) VALUES (?, " + layout.written + ")");
+            updateById = connection.prepareStatement(set + "(document, '$.counter', ?) WHERE id = ?");
+            byId = connection.prepareStatement(whole + " FROM orders WHERE id = ?");
+            equal = connection.prepareStatement(whole + OF_QUANTITY);
             covered = connection.prepareStatement("SELECT id, " + PRICE + OF_QUANTITY);
             cheapest = connection.prepareStatement(
-                    "SELECT json(document) FROM orders WHERE " + PRICE + " >= ? ORDER BY " + PRICE + " LIMIT 20");
+                    whole + " FROM orders WHERE " + PRICE + " >= ? ORDER BY " + PRICE + " LIMIT 20");
             filtered = connection.prepareStatement("SELECT id FROM orders"
                     + " WHERE document ->> '$.address.city' = ? AND document ->> '$.address.zip' < ?");
             grouped = connection.prepareStatement("SELECT document ->> '$.state', COUNT(*), SUM(" + PRICE
                     + "), AVG(document ->> '$.weight') FROM orders GROUP BY document ->> '$.state'");
             joined = connection.prepareStatement(JOINED);
-            update = connection.prepareStatement("UPDATE orders SET document = jsonb_set(document, '$.note', ?)"
+            update = connection.prepareStatement(set + "(document, '$.note', ?)"
                     + " WHERE document ->> '$.quantity' = ? AND document ->> '$.rating' = ?");
         } catch (SQLException | IOException cause) {
             throw new BenchmarkFailure("SQLite cannot open " + file + ": " + cause.getMessage(), cause);
@@ -76,19 +107,49 @@ final class SqliteSide implements QuerySide {
 
     @Override
     public void insert(List<Document> documents) {
+        insertTimed(documents);
+    }
+
+    /** Inserts in one transaction; returns the nanoseconds that its commit took. */
+    public synchronized long insertTimed(List<Document> documents) {
         try {
             for (Document document : documents) {
                 insert.setString(1, document.id());
                 insert.setString(2, document.json());
                 insert.executeUpdate();
             }
+            long start = System.nanoTime();
             connection.commit();
+            return System.nanoTime() - start;
         } catch (SQLException cause) {
-            throw SqliteFile.failure(cause);
+            throw failure(cause);
         }
     }
 
-    /** The first index has the id too, so that it answers {@link #covered} alone, as ours does. */
+    @Override
+    public synchronized void update(String id, long value) {
+        try {
+            updateById.setLong(1, value);
+            updateById.setString(2, id);
+            if (updateById.executeUpdate() != 1) {
+                throw new BenchmarkFailure("SQLite did not find " + id);
+            }
+            connection.commit();
+        } catch (SQLException cause) {
+            throw failure(cause);
+        }
+    }
+
+    @Override
+    public synchronized int select(String id) {
+        int fields = (int) sum(byId, to -> to.setString(1, id), row -> fields(parsed(row)));
+        if (fields == 0) {
+            throw new BenchmarkFailure("SQLite did not find " + id);
+        }
+        return fields;
+    }
+
+    /** The first index has the id too, so that it serves {@link #covered} alone, as ours does. */
     @Override
     public void index() {
         try {
@@ -97,7 +158,7 @@ final class SqliteSide implements QuerySide {
             execute("CREATE INDEX by_price ON orders (document ->> '$.price')");
             connection.commit();
         } catch (SQLException cause) {
-            throw SqliteFile.failure(cause);
+            throw failure(cause);
         }
     }
 
@@ -164,7 +225,7 @@ final class SqliteSide implements QuerySide {
             connection.commit();
             return updated;
         } catch (SQLException cause) {
-            throw SqliteFile.failure(cause);
+            throw failure(cause);
         }
     }
 
@@ -185,14 +246,18 @@ final class SqliteSide implements QuerySide {
 
     private static long document(ResultSet row) throws SQLException {
         JsonNode document = parsed(row);
+        return QuerySide.document(
+                fields(document),
+                document.path("price").doubleValue(),
+                document.path("weight").longValue());
+    }
+
+    private static int fields(JsonNode document) {
         int fields = 0;
         for (JsonNode field : document) {
             fields += field.isMissingNode() ? 0 : 1;
         }
-        return QuerySide.document(
-                fields,
-                document.path("price").doubleValue(),
-                document.path("weight").longValue());
+        return fields;
     }
 
     private interface Binding {
@@ -214,12 +279,12 @@ final class SqliteSide implements QuerySide {
             }
             return sum;
         } catch (SQLException cause) {
-            throw SqliteFile.failure(cause);
+            throw failure(cause);
         }
     }
 
     /** How it would run a statement of these, in its own words. */
-    String plan(String statement) {
+    public String plan(String statement) {
         StringBuilder plan = new StringBuilder();
         try (Statement explain = connection.createStatement();
                 ResultSet rows = explain.executeQuery("EXPLAIN QUERY PLAN " + statement)) {
@@ -227,29 +292,48 @@ final class SqliteSide implements QuerySide {
                 plan.append(rows.getString("detail")).append('\n');
             }
         } catch (SQLException cause) {
-            throw SqliteFile.failure(cause);
+            throw failure(cause);
         }
         return plan.toString();
     }
 
     /** Prepares a statement anew; returns the nanoseconds that it took. */
-    long prepareNanos(String statement) {
+    public long prepareNanos(String statement) {
         long start = System.nanoTime();
         try (PreparedStatement prepared = connection.prepareStatement(statement)) {
             long nanos = System.nanoTime() - start;
             return prepared.isClosed() ? 0 : nanos;
         } catch (SQLException cause) {
-            throw SqliteFile.failure(cause);
+            throw failure(cause);
+        }
+    }
+
+    /** Reads the settings back. The rows of {@code store} also check that a commit takes as long as the disk does. */
+    @Override
+    public synchronized void checkDurability(int threads) {
+        try (Statement read = connection.createStatement()) {
+            String journal = read.executeQuery("PRAGMA journal_mode").getString(1);
+            int synchronous = read.executeQuery("PRAGMA synchronous").getInt(1);
+            if (!journal.equals("wal") || synchronous != SYNCHRONOUS_FULL) {
+                throw new BenchmarkFailure(
+                        "SQLite runs with journal_mode " + journal + " and synchronous " + synchronous);
+            }
+        } catch (SQLException cause) {
+            throw failure(cause);
         }
     }
 
     @Override
-    public void checkDurability() {
-        SqliteFile.checkDurability(connection);
+    public synchronized void close() {
+        try {
+            connection.commit();
+            connection.close();
+        } catch (SQLException cause) {
+            throw failure(cause);
+        }
     }
 
-    @Override
-    public void close() {
-        SqliteFile.close(connection);
+    private static BenchmarkFailure failure(Exception cause) {
+        return new BenchmarkFailure("SQLite failed: " + cause.getMessage(), cause);
     }
 }
