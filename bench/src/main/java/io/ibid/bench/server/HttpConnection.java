@@ -57,7 +57,7 @@ final class HttpConnection implements Closeable {
             socket.setSoTimeout(CONNECT_TIMEOUT_MS.intValue());
             ChannelStream stream = kind == Kind.SOCKET ? null : new ChannelStream(channel());
             if (stream != null && kind == Kind.TLS_CHANNEL) {
-                LightTls tls = LightTls.connect(stream);
+                TlsStream tls = new TlsStream(stream);
                 in = new DataInputStream(tls);
                 out = tls::write;
             } else {

@@ -12,7 +12,8 @@ import java.util.List;
 
 /**
  * What logged-in, synced and idle devices cost a server, over WebSockets with TLS: its memory for each, its processor time for their
- * keepalives, and the rate at which they connected. Measured once, whatever the number of rounds.
+ * keepalives, and the rate at which they connected. Their handshakes share the cores with the server, so its processor time for a connection
+ * is reported too. Measured once, whatever the number of rounds.
  */
 record IdleDevicesBenchmark(String name, int devices, Duration idle) implements Benchmark {
     private static final double GOAL_KB = 40;
@@ -29,10 +30,12 @@ record IdleDevicesBenchmark(String name, int devices, Duration idle) implements 
             long baselineBytes = server.read(Gauge.LIVE_BYTES);
 
             List<DeviceLogin> logins = Fleet.logIn(server, devices);
+            Duration processorBefore = server.processorTime();
             long startNs = System.nanoTime();
             fleet.connect(server, logins, ServerProcess.STORES);
             double connectsPerSecond = devices * 1e9 / (System.nanoTime() - startNs);
 
+            double connectMs = server.processorTime().minus(processorBefore).toNanos() / 1e6 / devices;
             Thread.sleep(idle);
             double busyPercent = busyPercent(server);
             double kilobytes = (server.read(Gauge.LIVE_BYTES) - baselineBytes) / 1e3 / devices;
@@ -47,7 +50,8 @@ record IdleDevicesBenchmark(String name, int devices, Duration idle) implements 
                             Double.NaN,
                             "devices/s",
                             Better.HIGHER,
-                            null));
+                            null),
+                    Figure.of(name + "-connect-cpu", "none", List.of(connectMs), Double.NaN, "ms/device", Better.LOWER, null));
         }
     }
 
