@@ -60,11 +60,13 @@ public final class ChildJvm implements AutoCloseable {
     /** @throws BenchmarkFailure if the program has ended */
     public String readLine() {
         CompletableFuture<Boolean> hasResponded = new CompletableFuture<>();
-        var unused = hasResponded.completeOnTimeout(false, RESPONSE_MINUTES, TimeUnit.MINUTES).thenAccept(inTime -> {
-            if (!inTime) {
-                process.destroyForcibly();
-            }
-        });
+        var unused = hasResponded
+                .completeOnTimeout(false, RESPONSE_MINUTES, TimeUnit.MINUTES)
+                .thenAccept(inTime -> {
+                    if (!inTime) {
+                        process.destroyForcibly();
+                    }
+                });
         try {
             String line = responses.readLine();
             if (line == null) {

@@ -1,17 +1,10 @@
 package io.ibid.bench.cold;
 
-import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Documents;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** An {@link App} in a fresh JVM, without flags for the heap, the collector or the compilers. Confined to one thread. */

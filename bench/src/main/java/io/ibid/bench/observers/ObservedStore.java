@@ -133,7 +133,8 @@ final class ObservedStore implements AutoCloseable {
             List<String> truth = json(watched.query, watched.arguments);
             while (!json(watched.rows()).equals(truth)) {
                 if (System.nanoTime() > deadline) {
-                    throw new BenchmarkFailure("an observer of " + watched.query + " has not received the newest result");
+                    throw new BenchmarkFailure(
+                            "an observer of " + watched.query + " has not received the newest result");
                 }
                 Thread.sleep(1);
             }

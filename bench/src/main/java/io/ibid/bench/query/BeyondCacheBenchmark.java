@@ -1,7 +1,6 @@
 package io.ibid.bench.query;
 
 import io.ibid.bench.Benchmark;
-import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;

@@ -1,12 +1,12 @@
 package io.ibid.bench.query;
 
-import io.ibid.bench.side.SqliteSide;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
+import io.ibid.bench.side.SqliteSide;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.query.syntax.Parser;

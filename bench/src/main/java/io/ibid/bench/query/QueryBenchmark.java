@@ -1,11 +1,5 @@
 package io.ibid.bench.query;
 
-import io.ibid.bench.side.IbidSide;
-import io.ibid.bench.side.SqliteSide;
-import io.ibid.bench.side.RocksSide;
-import io.ibid.bench.side.QuerySide;
-import io.ibid.bench.side.PutSizes;
-import io.ibid.peer.rocksdb.Profile;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
@@ -13,6 +7,12 @@ import io.ibid.bench.Documents;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
+import io.ibid.bench.side.IbidSide;
+import io.ibid.bench.side.PutSizes;
+import io.ibid.bench.side.QuerySide;
+import io.ibid.bench.side.RocksSide;
+import io.ibid.bench.side.SqliteSide;
+import io.ibid.peer.rocksdb.Profile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.ibid.bench.query;
 
-import io.ibid.bench.side.QuerySide;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;
+import io.ibid.bench.side.QuerySide;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -1,8 +1,8 @@
 package io.ibid.bench.sdk;
 
-import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.Better;
+import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Folders;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;

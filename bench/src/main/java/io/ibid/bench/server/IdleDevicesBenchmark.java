@@ -51,7 +51,14 @@ record IdleDevicesBenchmark(String name, int devices, Duration idle) implements 
                             "devices/s",
                             Better.HIGHER,
                             null),
-                    Figure.of(name + "-connect-cpu", "none", List.of(connectMs), Double.NaN, "ms/device", Better.LOWER, null));
+                    Figure.of(
+                            name + "-connect-cpu",
+                            "none",
+                            List.of(connectMs),
+                            Double.NaN,
+                            "ms/device",
+                            Better.LOWER,
+                            null));
         }
     }
 

@@ -2,7 +2,6 @@ package io.ibid.bench.server;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Heap;
 import io.ibid.core.value.Value;
@@ -16,7 +15,6 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,7 +26,6 @@ import java.util.stream.Stream;
 final class ServerProcess implements AutoCloseable {
     static final int STORES = 100;
     static final long HEAP_BYTES = 1L << 30;
-
 
     enum Gauge {
         /** Live objects, which include the stacks of virtual threads, and direct buffers. */

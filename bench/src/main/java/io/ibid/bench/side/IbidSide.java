@@ -1,17 +1,17 @@
 package io.ibid.bench.side;
 
-import io.ibid.peer.rocksdb.Profile;
-import java.util.concurrent.atomic.AtomicLong;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents.Document;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
+import io.ibid.peer.rocksdb.Profile;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.ToLongFunction;
 
 /** Ours: whole statements through the blocking call, as an app makes them; every row is decoded. */

@@ -1,15 +1,12 @@
 package io.ibid.bench.side;
 
-import io.ibid.bench.Documents;
-import io.ibid.peer.rocksdb.Profile;
-import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicLong;
-import org.rocksdb.Statistics;
-import org.rocksdb.TickerType;
 import io.ibid.bench.BenchmarkFailure;
+import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;
 import io.ibid.core.value.Value;
+import io.ibid.peer.rocksdb.Profile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
@@ -109,7 +107,13 @@ public final class RocksSide implements QuerySide {
     }
 
     private void write(WriteBatch batch, long commit) throws RocksDBException {
-        batch.put(ByteBuffer.allocate(10).put((byte) 'H').put((byte) 0).putLong(commit).array(), CHAIN_TAIL);
+        batch.put(
+                ByteBuffer.allocate(10)
+                        .put((byte) 'H')
+                        .put((byte) 0)
+                        .putLong(commit)
+                        .array(),
+                CHAIN_TAIL);
         batch.put("M0".getBytes(StandardCharsets.US_ASCII), HEAD);
         database.write(durable, batch);
     }

@@ -1,15 +1,15 @@
 package io.ibid.bench.side;
 
-import java.nio.file.Files;
-import java.sql.DriverManager;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents.Document;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -80,7 +80,8 @@ public final class SqliteSide implements QuerySide {
             connection.setAutoCommit(false);
             String whole = "SELECT " + layout.read;
             String set = "UPDATE orders SET document = " + layout.set;
-            insert = connection.prepareStatement("INSERT INTO orders (id, document) VALUES (?, " + layout.written + ")");
+            insert =
+                    connection.prepareStatement("INSERT INTO orders (id, document) VALUES (?, " + layout.written + ")");
             updateById = connection.prepareStatement(set + "(document, '$.counter', ?) WHERE id = ?");
             byId = connection.prepareStatement(whole + " FROM orders WHERE id = ?");
             equal = connection.prepareStatement(whole + OF_QUANTITY);

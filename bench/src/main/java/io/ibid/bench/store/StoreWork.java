@@ -1,9 +1,9 @@
 package io.ibid.bench.store;
 
-import io.ibid.bench.side.StoreSide;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;
+import io.ibid.bench.side.StoreSide;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,16 +1,16 @@
 package io.ibid.bench.store;
 
-import io.ibid.bench.side.IbidSide;
-import io.ibid.bench.side.SqliteSide;
-import io.ibid.bench.side.RocksSide;
-import io.ibid.bench.side.StoreSide;
-import io.ibid.bench.side.PutSizes;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.Better;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
+import io.ibid.bench.side.IbidSide;
+import io.ibid.bench.side.PutSizes;
+import io.ibid.bench.side.RocksSide;
+import io.ibid.bench.side.SqliteSide;
+import io.ibid.bench.side.StoreSide;
 import io.ibid.peer.rocksdb.Profile;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,19 +1,12 @@
 package io.ibid.bench.sync;
 
-import io.ibid.bench.ChildJvm;
 import io.ibid.bench.BenchmarkFailure;
+import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Folders;
 import io.ibid.bench.side.PutSizes;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.lang.management.ManagementFactory;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** A {@link Receiver}, usually with 256 MiB of heap, as its starter sees it. Confined to one thread. */
 final class ReceiverProcess implements AutoCloseable {

@@ -1,21 +1,16 @@
 package io.ibid.bench.sync;
 
 import io.ibid.bench.ChildJvm;
-import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents.Document;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintStream;
-import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A server with many small documents in a process of its own, which ends with its stdin. Its address is known when it has all of them.

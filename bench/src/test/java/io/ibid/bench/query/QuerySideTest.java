@@ -2,12 +2,12 @@ package io.ibid.bench.query;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.bench.side.IbidSide;
-import io.ibid.bench.side.SqliteSide;
-import io.ibid.peer.rocksdb.Profile;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
+import io.ibid.bench.side.IbidSide;
+import io.ibid.bench.side.SqliteSide;
+import io.ibid.peer.rocksdb.Profile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

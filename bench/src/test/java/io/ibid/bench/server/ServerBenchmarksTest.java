@@ -80,7 +80,9 @@ final class ServerBenchmarksTest {
         List<Measurement> lines =
                 new IdleDevicesBenchmark("idle", 20, Duration.ofMillis(100)).run(Settings.trial(folder));
 
-        assertThat(lines).extracting(Measurement::bench).containsExactly("idle", "idle-cpu", "idle-connect", "idle-connect-cpu");
+        assertThat(lines)
+                .extracting(Measurement::bench)
+                .containsExactly("idle", "idle-cpu", "idle-connect", "idle-connect-cpu");
         assertThat(lines.getFirst().value()).isPositive();
     }
 

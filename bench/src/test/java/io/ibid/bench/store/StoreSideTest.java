@@ -3,16 +3,16 @@ package io.ibid.bench.store;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.bench.side.IbidSide;
-import io.ibid.bench.side.SqliteSide;
-import io.ibid.bench.side.RocksSide;
-import io.ibid.bench.side.StoreSide;
-import io.ibid.bench.side.PutSizes;
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
+import io.ibid.bench.side.IbidSide;
+import io.ibid.bench.side.PutSizes;
+import io.ibid.bench.side.RocksSide;
+import io.ibid.bench.side.SqliteSide;
+import io.ibid.bench.side.StoreSide;
 import io.ibid.peer.rocksdb.Profile;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,8 +34,12 @@ final class StoreSideTest {
         PutSizes sizes = PutSizes.learn(folder.resolve("sample"));
         return Stream.of(
                 DynamicTest.dynamicTest("Ibid", () -> use(new IbidSide(folder.resolve("ours"), Profile.SMALL))),
-                DynamicTest.dynamicTest("SQLite with rowid", () -> use(new SqliteSide(folder.resolve("rowid"), SqliteSide.Layout.TEXT))),
-                DynamicTest.dynamicTest("SQLite without", () -> use(new SqliteSide(folder.resolve("tree"), SqliteSide.Layout.TEXT_WITHOUT_ROWID))),
+                DynamicTest.dynamicTest(
+                        "SQLite with rowid",
+                        () -> use(new SqliteSide(folder.resolve("rowid"), SqliteSide.Layout.TEXT))),
+                DynamicTest.dynamicTest(
+                        "SQLite without",
+                        () -> use(new SqliteSide(folder.resolve("tree"), SqliteSide.Layout.TEXT_WITHOUT_ROWID))),
                 DynamicTest.dynamicTest(
                         "RocksDB", () -> use(new RocksSide(folder.resolve("rocks"), Profile.SERVER, sizes, false))));
     }
