@@ -16,6 +16,7 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,7 @@ public final class Bench {
      * @param rounds measured rounds a row, at least 5
      * @param csv a file to which the measurements are appended, or null
      * @param folder where the rows make their files: on the disk that is to be measured; null: the temporary directory
+     * @param page docs/performance.md, to run its benchmarks in place of the named ones and write their figures into it; or null
      */
     public record Options(
             List<String> names,
@@ -44,10 +46,8 @@ public final class Bench {
             boolean large,
             int rounds,
             @Nullable Path csv,
-            @Nullable Path folder) {
-
-        /** All rows as a table, with the usual sizes. */
-        public static final Options ALL = new Options(List.of(), false, false, Settings.ROUNDS, null, null);
+            @Nullable Path folder,
+            @Nullable Path page) {
 
         /** @throws IllegalArgumentException when there are too few rounds */
         public Options {
@@ -97,13 +97,13 @@ public final class Bench {
         }
         PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
         PrintWriter progress = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
-        System.exit(run(new Options(names, json, large, Settings.ROUNDS, null, folder), out, progress));
+        System.exit(run(new Options(names, json, large, Settings.ROUNDS, null, folder, null), out, progress));
     }
 
     /**
      * Runs and prints.
      *
-     * @return 0; 1 when a row could not be measured; 2 when a name means no row
+     * @return 0; 1 when a row could not be measured; 2 when a name means no row, or the page has no tables
      */
     public static int run(Options options, PrintWriter out, PrintWriter progress)
             throws IOException, InterruptedException {
@@ -114,26 +114,49 @@ public final class Bench {
                 return 2;
             }
         }
+        Path page = options.page();
+        if (page != null && !(Files.isRegularFile(page) && Page.isPage(Files.readString(page)))) {
+            progress.println("error: " + page
+                    + " is no page with tables of benchmarks; name docs/performance.md or a copy of it");
+            return 2;
+        }
+        List<Step> steps = page != null
+                ? Step.ofPage(1)
+                : named(options.names()).stream()
+                        .map(row -> new Step(row, options.rounds(), Settings.WARM_UP))
+                        .toList();
+        return run(steps, options, out, progress);
+    }
+
+    /** A step that fails loses only its own rows. The page is written after each step, so an interrupted run keeps its rows too. */
+    static int run(List<Step> steps, Options options, PrintWriter out, PrintWriter progress)
+            throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory(place(options), "ibid-bench-");
         List<Measurement> measurements = new ArrayList<>();
         int failed = 0;
+        long startNs = System.nanoTime();
         try {
-            for (Benchmark row : named(options.names())) {
-                progress.println("measuring " + row.name() + " ...");
-                Path own = Files.createDirectory(folder.resolve(row.name().replace('/', '-')));
+            for (Step step : steps) {
+                String name = step.benchmark().name();
+                progress.println(
+                        "measuring " + name + " after " + since(startNs).toSeconds() + " s ...");
                 try {
-                    List<Measurement> measured = row.run(new Settings(options.rounds(), true, options.large(), own));
+                    List<Measurement> measured = measure(step, options.large(), folder);
                     measurements.addAll(measured);
                     measured.forEach(measurement -> progress.println("  " + Report.line(measurement)));
                     if (options.json()) {
                         measured.forEach(measurement -> out.println(measurement.json()));
                         out.flush();
                     }
-                } catch (BenchmarkFailure failure) {
-                    progress.println("error: " + row.name() + ": " + failure.getMessage());
+                } catch (IOException | RuntimeException | AssertionError failure) {
+                    progress.println("error: " + name + ": "
+                            + (failure instanceof BenchmarkFailure ? failure.getMessage() : failure));
                     failed++;
-                } finally {
-                    Folders.delete(own);
+                }
+                Path page = options.page();
+                if (page != null) {
+                    String run = Page.describeRun(folder, since(startNs));
+                    Files.writeString(page, Page.fill(Files.readString(page), run, measurements));
                 }
             }
         } finally {
@@ -146,6 +169,20 @@ public final class Bench {
             ResultsFile.append(options.csv(), measurements);
         }
         return failed == 0 ? 0 : 1;
+    }
+
+    private static List<Measurement> measure(Step step, boolean large, Path folder)
+            throws IOException, InterruptedException {
+        Path own = Files.createDirectory(folder.resolve(step.benchmark().name().replace('/', '-')));
+        try {
+            return step.benchmark().run(new Settings(step.rounds(), step.warmUp(), large, own));
+        } finally {
+            Folders.delete(own);
+        }
+    }
+
+    private static Duration since(long startNs) {
+        return Duration.ofNanos(System.nanoTime() - startNs);
     }
 
     /** Where to measure. A temporary directory that is memory would make every fsync free; then it is the working directory. */

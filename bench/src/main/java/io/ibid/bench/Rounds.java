@@ -21,10 +21,9 @@ public final class Rounds {
         double measure(int slice) throws IOException, InterruptedException;
     }
 
-    /** The warm-up takes so many rounds at least, and continues until the compilers have had this time or it took so many. */
+    /** The warm-up takes so many rounds at least, and continues until the compilers have had their time or it took the most rounds. */
     private static final int WARM_UP_ROUNDS = 2;
 
-    private static final long WARM_UP_NS = 8_000_000_000L;
     private static final int WARM_UP_ROUNDS_MAX = 60;
 
     /**
@@ -50,7 +49,7 @@ public final class Rounds {
      */
     public static Rounds take(Settings settings, int slices, Better better, List<Side> sides)
             throws IOException, InterruptedException {
-        return take(settings.rounds(), slices, better, sides, settings.warms() ? WARM_UP_NS : 0);
+        return take(settings.rounds(), slices, better, sides, settings.warmUp().toNanos());
     }
 
     static Rounds take(int rounds, int slices, Better better, List<Side> sides, long warmUpNs)

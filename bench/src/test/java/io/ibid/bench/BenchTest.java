@@ -41,7 +41,7 @@ final class BenchTest {
     @Test
     void a_name_that_means_nothing_is_refused_with_the_names_there_are() throws IOException, InterruptedException {
         StringWriter progress = new StringWriter();
-        Bench.Options options = new Bench.Options(List.of("store/fly"), false, false, 5, null, null);
+        Bench.Options options = new Bench.Options(List.of("store/fly"), false, false, 5, null, null, null);
         int code = Bench.run(options, new PrintWriter(new StringWriter()), new PrintWriter(progress));
         assertThat(code).isEqualTo(2);
         assertThat(progress.toString()).contains("store/fly").contains("store/insert-100");

@@ -13,12 +13,17 @@ public final class ColdBenchmarks {
     private ColdBenchmarks() {}
 
     public static List<Benchmark> all() {
+        return all(1);
+    }
+
+    /** @param divisor of the sizes, for tests */
+    public static List<Benchmark> all(int divisor) {
         return List.of(
-                new OpenBenchmark("cold/open", 10_000),
-                new FirstSyncBenchmark("cold/first-10k", 10_000),
-                new FirstSyncBenchmark("cold/first-100k", 100_000),
-                new UpdateBenchmark("cold/update", 10_000, 300),
-                new MemoryBenchmark("cold/memory", 100_000));
+                new OpenBenchmark("cold/open", 10_000 / divisor),
+                new FirstSyncBenchmark("cold/first-10k", 10_000 / divisor),
+                new FirstSyncBenchmark("cold/first-100k", 100_000 / divisor),
+                new UpdateBenchmark("cold/update", 10_000 / divisor, 300 / divisor),
+                new MemoryBenchmark("cold/memory", 100_000 / divisor));
     }
 
     /** The median of the rounds. These rows have no reference. */

@@ -10,13 +10,14 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /**
- * All statements of {@code query/*} on data that is ten times the cache. They run in a JVM with a heap of 128 MiB, where the cache takes
+ * Statements of {@code query/*} on data that is ten times the cache. They run in a JVM with a heap of 128 MiB, where the cache takes
  * 4 MiB, and SQLite gets as much. The operating system still caches the files of both.
  */
-record BeyondCacheBenchmark(String name, int documents) implements Benchmark {
+record BeyondCacheBenchmark(String name, int documents, List<String> statements) implements Benchmark {
     private static final String HEAP = "-Xmx128m";
     private static final String RESULTS = "results";
 
@@ -27,8 +28,9 @@ record BeyondCacheBenchmark(String name, int documents) implements Benchmark {
                 List.of(HEAP),
                 settings.folder(),
                 settings.rounds(),
-                settings.warms(),
-                documents)) {
+                settings.warmUp(),
+                documents,
+                String.join(",", statements))) {
             jvm.awaitExit();
         }
         try (ObjectInputStream in =
@@ -43,10 +45,9 @@ record BeyondCacheBenchmark(String name, int documents) implements Benchmark {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path folder = Path.of(arguments[0]);
-        Settings settings =
-                new Settings(Integer.parseInt(arguments[1]), Boolean.parseBoolean(arguments[2]), false, folder);
+        Settings settings = new Settings(Integer.parseInt(arguments[1]), Duration.parse(arguments[2]), false, folder);
         int documents = Integer.parseInt(arguments[3]);
-        List<QueryBenchmark> rows = QueryBenchmarks.statements().stream()
+        List<QueryBenchmark> rows = QueryBenchmarks.statements(List.of(arguments[4].split(","))).stream()
                 .map(row -> new QueryBenchmark(row.name() + "-beyond-cache", documents, row.slices(), row.work(), null))
                 .toList();
         List<Measurement> results = QueryBenchmark.run(rows, documents, settings);

@@ -50,17 +50,19 @@ record QueryBenchmark(
                 QueryWork.load(side, documents);
                 side.checkDurability(1);
             }
+            List<String> ids = Documents.loadedIds(documents);
             List<Measurement> lines = new ArrayList<>();
             for (QueryBenchmark row : rows) {
-                lines.addAll(row.measure(ours, sqlite, floor, settings));
+                lines.addAll(row.measure(ids, ours, sqlite, floor, settings));
             }
             return lines;
         }
     }
 
-    private List<Measurement> measure(QuerySide ours, QuerySide sqlite, QuerySide floor, Settings settings)
+    private List<Measurement> measure(
+            List<String> ids, QuerySide ours, QuerySide sqlite, QuerySide floor, Settings settings)
             throws IOException, InterruptedException {
-        QueryWork job = work.apply(Documents.loadedIds(documents));
+        QueryWork job = work.apply(ids);
         TreeMap<Integer, Long> checksums = new TreeMap<>();
         TreeMap<Integer, Long> unchecked = new TreeMap<>();
         Rounds rounds = Rounds.take(

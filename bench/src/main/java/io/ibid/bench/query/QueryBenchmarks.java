@@ -1,6 +1,9 @@
 package io.ibid.bench.query;
 
 import io.ibid.bench.Benchmark;
+import io.ibid.bench.Measurement;
+import io.ibid.bench.Settings;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -14,8 +17,30 @@ public final class QueryBenchmarks {
     public static List<Benchmark> all() {
         List<Benchmark> rows = new ArrayList<>(statements());
         rows.add(new ParseBenchmark("query/parse"));
-        rows.add(new BeyondCacheBenchmark("query/beyond-cache", DOCUMENTS));
+        rows.add(beyondCache(
+                DOCUMENTS, statements().stream().map(Benchmark::name).toList()));
         return List.copyOf(rows);
+    }
+
+    /** The statements of these names, with little cache. */
+    public static Benchmark beyondCache(int documents, List<String> names) {
+        return new BeyondCacheBenchmark("query/beyond-cache", documents, names);
+    }
+
+    /** The statements of these names, on stores that are loaded once. */
+    public static Benchmark together(int documents, List<String> names) {
+        return new Together("query", documents, statements(names));
+    }
+
+    private record Together(String name, int documents, List<QueryBenchmark> rows) implements Benchmark {
+        @Override
+        public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
+            return QueryBenchmark.run(rows, documents, settings);
+        }
+    }
+
+    static List<QueryBenchmark> statements(List<String> names) {
+        return statements().stream().filter(row -> names.contains(row.name())).toList();
     }
 
     /** Those that write come last. */

@@ -15,6 +15,11 @@ public final class ServerBenchmarks {
 
     private ServerBenchmarks() {}
 
+    /** Like {@code server/idle-devices}, with fewer devices. */
+    public static Benchmark idleDevices(String name, int devices) {
+        return new IdleDevicesBenchmark(name, devices, IDLE);
+    }
+
     public static List<Benchmark> all() {
         return List.of(
                 new ReadsBenchmark("server/reads", 10_000, TURN),

@@ -39,7 +39,7 @@ record UnconcernedBenchmark(String name, int few, int some, int many, Duration t
                 }
             }
             Rounds rounds = Rounds.take(
-                    new Settings(settings.rounds(), false, settings.large(), settings.folder()),
+                    new Settings(settings.rounds(), Duration.ZERO, settings.large(), settings.folder()),
                     1,
                     Better.LOWER,
                     sides);

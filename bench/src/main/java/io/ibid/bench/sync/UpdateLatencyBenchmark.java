@@ -44,7 +44,9 @@ record UpdateLatencyBenchmark(String name, int documents, int pauseMsMax, boolea
             receiver.checkClock();
             receiver.observe(sender.ids().subList(0, OBSERVED));
             Course course = new Course(sender, receiver, disk, pauseMsMax);
-            course.warmUp();
+            if (settings.warms()) {
+                course.warmUp();
+            }
             Rounds rounds = Rounds.take(
                     settings, SLICES, Better.LOWER, List.of(slice -> course.ours(), slice -> course.disk()));
             sender.checkDurability();

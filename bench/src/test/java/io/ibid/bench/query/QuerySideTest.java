@@ -84,8 +84,9 @@ final class QuerySideTest {
     @Test
     @Tag("long")
     void the_rows_beyond_the_cache_come_back_from_their_process() throws IOException, InterruptedException {
-        assertThat(new BeyondCacheBenchmark("query/test", 1_000).run(Settings.trial(folder)))
-                .hasSize(2 * QueryBenchmarks.statements().size())
+        assertThat(QueryBenchmarks.beyondCache(1_000, List.of("query/by-id", "query/insert-1000"))
+                        .run(Settings.trial(folder)))
+                .hasSize(4)
                 .allMatch(line -> line.bench().endsWith("-beyond-cache") && line.value() > 0);
     }
 }

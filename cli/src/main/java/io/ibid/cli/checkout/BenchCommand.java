@@ -51,6 +51,12 @@ public final class BenchCommand implements Callable<Integer> {
             description = "Measure the disk that holds this directory. Default: the system's temporary directory.")
     private @Nullable Path folder;
 
+    @Option(
+            names = "--page",
+            paramLabel = "FILE",
+            description = "Run the benchmarks of docs/performance.md, and write their figures into this page.")
+    private @Nullable Path page;
+
     @Option(names = "--list", description = "List the benchmarks and exit.")
     private boolean list;
 
@@ -66,7 +72,14 @@ public final class BenchCommand implements Callable<Integer> {
         if (rounds < Bench.ROUNDS_MIN) {
             throw CommandFailure.usage("--rounds must be at least " + Bench.ROUNDS_MIN);
         }
-        Bench.Options options = new Bench.Options(names, format.isJson(), large, rounds, csv, folder);
+        if (page != null
+                && (!names.isEmpty()
+                        || large
+                        || spec.commandLine().getParseResult().hasMatchedOption("--rounds"))) {
+            throw CommandFailure.usage(
+                    "--page has its own benchmarks, sizes and rounds; leave out the names, --long and --rounds");
+        }
+        Bench.Options options = new Bench.Options(names, format.isJson(), large, rounds, csv, folder, page);
         return Bench.run(
                 options, spec.commandLine().getOut(), spec.commandLine().getErr());
     }

@@ -1,0 +1,120 @@
+package io.ibid.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+final class PageTest {
+    private static final String OLD = """
+            # Speed
+
+            | Run | an older run |
+
+            | Benchmark | Work | Unit | Ibid | SQLite | Ratio |
+            |---|---|---|---|---|---|
+            | `a/broken` | fails | ms | 1 | 2 | 0.5 |
+            | `a/fine` | its speed | docs/s | 1 | 2 | 0.5 |
+            | `a/fine` | its bytes | B | 1 | 2 | 0.5 |
+
+            | Group | Work |
+            |---|---|
+            | `a` | stays |
+            """;
+
+    private final StringWriter progress = new StringWriter();
+
+    @TempDir
+    Path folder;
+
+    private record Fixed(String name, Supplier<List<Measurement>> lines) implements Benchmark {
+        @Override
+        public List<Measurement> run(Settings settings) {
+            return lines.get();
+        }
+    }
+
+    @Test
+    void a_failed_benchmark_keeps_no_older_figure_and_loses_no_other_row() throws IOException, InterruptedException {
+        Path page = Files.writeString(folder.resolve("page.md"), OLD);
+        Benchmark broken = new Fixed("a/broken", () -> {
+            throw new IllegalStateException("no disk");
+        });
+        Benchmark fine = new Fixed(
+                "a/fine",
+                () -> List.of(
+                        new Measurement(
+                                "a/fine",
+                                "sqlite",
+                                12_345,
+                                6_000,
+                                "docs/s",
+                                Better.HIGHER,
+                                2.0575,
+                                1.9,
+                                2.2,
+                                3.0,
+                                false),
+                        Figure.of("a/fine", "sqlite", List.of(62.0), 31, "B", Better.LOWER, 85.0)));
+
+        assertThat(run(page, List.of(Step.unwarmed(broken, 1), Step.unwarmed(fine, 1))))
+                .isEqualTo(1);
+
+        assertThat(progress.toString()).contains("error: a/broken", "no disk");
+        assertThat(Files.readString(page))
+                .containsPattern("\\| Run \\| Ibid \\d.* JDK \\d.* cores")
+                .endsWith("""
+                        | `a/broken` | fails | ms | not measured | not measured | not measured |
+                        | `a/fine` | its speed | docs/s | 12,300; misses its goal of a ratio of 3 | 6,000 | 2.06 (1.9 to 2.2) |
+                        | `a/fine` | its bytes | B | 62 | 31 | 2 |
+
+                        | Group | Work |
+                        |---|---|
+                        | `a` | stays |
+                        """);
+    }
+
+    @Test
+    void a_file_without_tables_is_rejected_before_the_run() throws IOException, InterruptedException {
+        for (Path file : List.of(Files.writeString(folder.resolve("notes.md"), "mine"), folder.resolve("absent.md"))) {
+            assertThat(Bench.run(options(file), new PrintWriter(new StringWriter()), new PrintWriter(progress)))
+                    .isEqualTo(2);
+            assertThat(progress.toString()).contains(file + " is no page");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void the_run_of_the_page_fills_every_cell() throws IOException, InterruptedException {
+        Path page = Files.copy(Path.of("../docs/performance.md"), folder.resolve("page.md"));
+        List<Step> smallest = Step.ofPage(50).stream()
+                .map(step -> Step.unwarmed(step.benchmark(), 1))
+                .toList();
+
+        assertThat(run(page, smallest)).as("%s", progress).isZero();
+
+        assertThat(Files.readAllLines(page)).noneMatch(line -> line.contains("| " + Page.NOT_MEASURED));
+    }
+
+    private int run(Path page, List<Step> steps) throws IOException, InterruptedException {
+        return Bench.run(steps, options(page), new PrintWriter(new StringWriter()), new PrintWriter(progress));
+    }
+
+    private Bench.Options options(Path page) {
+        return new Bench.Options(List.of(), false, false, Bench.ROUNDS_MIN, null, folder, page);
+    }
+}
