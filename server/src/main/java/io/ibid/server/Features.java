@@ -9,6 +9,7 @@ import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.admin.BackupHandler;
 import io.ibid.server.admin.DatabasesHandler;
+import io.ibid.server.admin.DevicesHandler;
 import io.ibid.server.admin.Drain;
 import io.ibid.server.admin.Health;
 import io.ibid.server.admin.KeysHandler;
@@ -184,6 +185,7 @@ final class Features {
         }
         routes.add(Route.database(GET, "/presence", Role.READ, PresenceHandler::send));
         routes.add(Route.database(GET, "/api/v5/mesh", Role.READ, MeshHandler::send));
+        routes.add(Route.database(DELETE, "/api/v5/mesh/{peerKey}", Role.ADMIN, new DevicesHandler(audit)::forget));
     }
 
     private void addSync() {

@@ -2,13 +2,17 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.sync.SyncEngine;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Remote peers that stay away for a month: nothing is kept about them, and nothing is lost when they come back. */
 class RetentionTest extends SessionFixture {
@@ -131,6 +135,38 @@ class RetentionTest extends SessionFixture {
         assertThat(evictions()).isEqualTo(1);
         passDays(3, device);
         assertThat(evictions()).isZero();
+    }
+
+    /** The link breaks at different moments of a transfer in both directions. */
+    @ParameterizedTest
+    @ValueSource(ints = {300, 1_500, 30_000})
+    void a_peer_that_is_expired_at_once_loses_nothing_when_it_returns(int linkLifeMs) {
+        lab = Lab.slow(4_000);
+        connect();
+        lab.run(2_000);
+        SyncEngine engine = Lab.process(server).database().sync();
+        PeerKey key = engine.peers().all().iterator().next().key();
+        assertThat(engine.tryExpirePeer(key)).as("while it is connected").isFalse();
+        insertCars(device, 200);
+        lab.write(server, t -> Lab.insert(t, "cars", "from-server", "field0", "old"));
+        lab.run(linkLifeMs);
+        Lab.process(device).database().sync().stop();
+        lab.run(60_000);
+
+        assertThat(engine.tryExpirePeer(key)).isTrue();
+        lab.write(server, t -> Lab.set(t, "cars", "from-server", "field0", "new"));
+        lab.write(device, t -> Lab.delete(t, "cars", "id-100002"));
+        assertKnows(server, 0);
+        Lab.process(device).database().sync().start();
+        lab.run(120_000);
+
+        assertKnows(server, 1);
+        assertThat(Lab.field(device, "cars", "from-server", "field0")).contains("new");
+        assertThat(Lab.field(server, "cars", "id-100002", "field0")).isEqualTo("nothing");
+        for (int id = 100_000; id < 100_200; id++) {
+            assertThat(Lab.field(server, "cars", "id-" + id, "field19"))
+                    .isEqualTo(Lab.field(device, "cars", "id-" + id, "field19"));
+        }
     }
 
     private int evictions() {

@@ -155,9 +155,11 @@ public final class SmallPeerInfo {
 
     private Value.Struct document(Source source, Told now, List<Connection> connections, Grant grant) {
         SortedMap<String, Value> figures = new TreeMap<>();
+        Value sampledAt = Value.NULL;
         for (Value.Struct row : rows(source, "system_info")) {
             if (row.get("key") instanceof Value.Text(String key)) {
                 figures.put(key, row.get("value"));
+                sampledAt = row.get("timestamp");
             }
         }
         PeerDescription self = now.description();
@@ -168,6 +170,8 @@ public final class SmallPeerInfo {
                 .put(
                         "last_updated_at",
                         Value.of(Instant.ofEpochMilli(env.clock().wallMs()).toString()))
+                .put("sampled_at", sampledAt)
+                .put("user_id", Value.of(grant.userId()))
                 .put("ditto_sdk_language", Value.of("Java"))
                 .put("ditto_sdk_platform", figures.getOrDefault("ditto_sdk_platform", Value.NULL))
                 .put("ditto_sdk_version", Value.of(self.release()))

@@ -108,7 +108,11 @@ public final class Tunnel {
     }
 
     private void fail(CircuitEnd.Cause cause, String reason) {
-        log.debug("A tunnel has ended: {}", reason);
+        log.debug("A tunnel has failed: {}", reason);
+        endAndReport(cause, reason);
+    }
+
+    private void endAndReport(CircuitEnd.Cause cause, String reason) {
         Handler handler = end(cause);
         if (handler != null) {
             handler.failed(reason);
@@ -189,7 +193,12 @@ public final class Tunnel {
 
         @Override
         public void onClosed(CircuitEnd end) {
-            fail(end.cause(), end.description());
+            if (end.cause() == CircuitEnd.Cause.CLOSED) {
+                // Every tunnel is closed in the end. Only the handler knows whether it still expected something.
+                endAndReport(end.cause(), end.description());
+            } else {
+                fail(end.cause(), end.description());
+            }
         }
     }
 }

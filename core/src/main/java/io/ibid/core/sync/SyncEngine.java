@@ -32,6 +32,7 @@ import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.progress.InitialSync;
 import io.ibid.core.sync.progress.MisdatedDocuments;
 import io.ibid.core.sync.progress.PeerProgress;
+import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.progress.PeerRegistry;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.StoreIdRenewal;
@@ -315,6 +316,21 @@ public final class SyncEngine {
         sessions.markPeersSeen();
         host.peers().expire(retentionMs);
         host.deliveries().expire(retentionMs);
+    }
+
+    /** Expires a remote peer now, if it is known. Returns false and does nothing while it has a session, or a unit of it is being applied. */
+    public boolean tryExpirePeer(PeerKey key) {
+        PeerProgress peer = host.peers().find(key);
+        if (peer == null) {
+            return true;
+        }
+        if (!sessions.with(key).isEmpty() || receivers.isApplying(peer.storeId())) {
+            return false;
+        }
+        receivers.onStoreReplaced(peer.storeId());
+        host.peers().expire(peer);
+        status.refresh();
+        return true;
     }
 
     // ---- parts

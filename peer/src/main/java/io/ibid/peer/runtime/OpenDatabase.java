@@ -171,6 +171,7 @@ public final class OpenDatabase implements AutoCloseable {
         new ProcessInfo(database, this::syncs, statements::memoryBytes, sync).register();
         this.systemInfo = new SystemInfo(database, directory.path(), sync::listening);
         database.store().register(systemInfo);
+        database.store().register(new CollectionSizes(database));
         loop.runSoon(() -> database.listen(commit -> commits.published(commit.id())));
         loop.runSoon(database.indexing()::resume);
         if (options.server()) {

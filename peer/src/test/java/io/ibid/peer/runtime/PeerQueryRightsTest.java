@@ -115,6 +115,9 @@ final class PeerQueryRightsTest {
         assertThat(ask("SELECT name FROM system:all_collections"))
                 .contains("orders", "sync_diagnosis", "peer_access")
                 .doesNotContain("drafts", "logs");
+        assertThat(ask("SELECT * FROM system:collection_sizes"))
+                .contains("{\"_id\":\"chat\",\"documents\":1}")
+                .doesNotContain("drafts");
         assertThat(ask("SELECT key FROM system:system_info"))
                 .contains("fs_usage_total")
                 .doesNotContain("recent_errors");

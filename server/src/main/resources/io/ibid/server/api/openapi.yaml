@@ -381,6 +381,22 @@ paths:
         '200': {description: The mesh as this server or peer sees it., content: {application/json: {schema: {$ref: '#/components/schemas/Mesh'}}}}
         <<: *errors
 
+  /api/v5/mesh/{peerKey}:
+    delete:
+      operationId: forgetDevice
+      tags: [devices]
+      summary: Forget a peer that is not connected
+      description: Drops its sync state and its last report, if there are any. If it returns, the two peers compare their documents.
+      x-role: admin
+      parameters: [{name: peerKey, in: path, required: true, schema: {type: string}, example: pkA2sX0fLhLEJH-Lzm5WOkQPJ3A32BLeszoPShOUXYmMKW}]
+      responses:
+        '200':
+          description: The peer is not known any more.
+          content: {application/json: {schema: {type: object, required: [peerKey], properties: {peerKey: {type: string}}}}}
+        '400': {$ref: '#/components/responses/Invalid'}
+        '409': {description: '`http/conflict`: the peer is connected.', content: *failure}
+        <<: *errors
+
   /api/v5/sync/remote_execute:
     post: &remoteExecute
       operationId: remoteExecute
@@ -1050,7 +1066,7 @@ components:
         hops: {type: integer, nullable: true, description: Links between the responding node and this one; null if it is offline.}
         serverHops: {type: integer, nullable: true, description: Links between this node and the nearest server; null if it reaches none.}
         syncGroup: {type: integer, format: int64, nullable: true}
-        userID: {type: string, nullable: true, description: Who has logged in on the device. Verified.}
+        userID: {type: string, nullable: true, description: 'Who has logged in on the device, or had at its last session if it is offline. Verified.'}
         peerMetadata: *object
         identityServiceMetadata: *object
         lastReportedAt: {type: string, nullable: true, description: When the device last wrote its small peer info.}
@@ -1299,9 +1315,10 @@ components:
       properties: {settings: {type: array, items: {$ref: '#/components/schemas/Setting'}}}
     Setting:
       type: object
-      required: [name, default, values, effect]
+      required: [name, description, default, values, effect]
       properties:
         name: {type: string}
+        description: {type: string, description: What it does. Names stand in backticks.}
         default: {description: Any value.}
         values: {type: string, description: 'The values that it takes, in words.'}
         effect: {type: string, enum: [immediate, start, none], description: 'A change applies at once, can only be made at the start, or does nothing.'}

@@ -236,23 +236,39 @@ public final class PeerRegistry {
         List<SidePut> puts = new ArrayList<>();
         for (PeerProgress peer : List.copyOf(byKey.values())) {
             if (peer.checkExpired(cutoffMs, nowMs)) {
-                byKey.remove(peer.key());
-                byHash.remove(peer.key());
-                countStore(peer.storeId(), -1);
-                invalidateStatus(peer.key());
-                setAside.put(peer.key(), SetAside.NONE);
-                puts.add(Acknowledgement.removal(peer.key().bytes()));
-                puts.add(Acknowledgement.refusalReport(peer.key().bytes(), 0));
-                if (peer.isServer()) {
-                    hadServer = true;
-                    puts.add(Acknowledgement.formerServer().put());
-                }
+                remove(peer, puts);
             }
         }
         expireTokens(cutoffMs, puts);
         write(puts);
         save();
         onStatusChanged.run();
+    }
+
+    /** Expires one peer now. It must have no session. */
+    public void expire(PeerProgress peer) {
+        List<SidePut> puts = new ArrayList<>();
+        remove(peer, puts);
+        if (!peersByStore.containsKey(peer.storeId())) {
+            tokens.remove(peer.storeId());
+            puts.add(SidePut.token(peer.storeId(), null));
+        }
+        write(puts);
+        onStatusChanged.run();
+    }
+
+    private void remove(PeerProgress peer, List<SidePut> puts) {
+        byKey.remove(peer.key());
+        byHash.remove(peer.key());
+        countStore(peer.storeId(), -1);
+        invalidateStatus(peer.key());
+        setAside.put(peer.key(), SetAside.NONE);
+        puts.add(Acknowledgement.removal(peer.key().bytes()));
+        puts.add(Acknowledgement.refusalReport(peer.key().bytes(), 0));
+        if (peer.isServer()) {
+            hadServer = true;
+            puts.add(Acknowledgement.formerServer().put());
+        }
     }
 
     /** Drops old tokens of stores that no known peer has, which includes the former stores of restored peers. */

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.query.data.SystemTarget;
@@ -9,6 +10,7 @@ import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.context.SyncHost;
+import io.ibid.core.sync.peer.Recipient;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.session.Session;
 import io.ibid.core.threshold.SyncThreshold;
@@ -118,7 +120,7 @@ public final class SyncStatus {
     }
 
     /** Loop only. Rebuilds the entries of the peers that have changed, and publishes a snapshot. */
-    void refresh() {
+    public void refresh() {
         if (connections.isRunning() != wasRunning) {
             wasRunning = connections.isRunning();
             entries.keySet().forEach(host.peers()::invalidateStatus);
@@ -302,6 +304,18 @@ public final class SyncStatus {
             }
         }
         return rows;
+    }
+
+    /** The verified login of each remote peer's present or last session. A peer that has had none since the database was opened is missing. */
+    public SortedMap<PeerKey, Grant> lastLogins() {
+        SortedMap<PeerKey, Grant> logins = new TreeMap<>();
+        for (PeerStatus peer : snapshot.peers()) {
+            Recipient recipient = peer.recipient();
+            if (recipient != null && !recipient.remote().grant().userId().isEmpty()) {
+                logins.put(peer.key(), recipient.remote().grant());
+            }
+        }
+        return logins;
     }
 
     private List<Value.Struct> unsyncedEvictionRows() {

@@ -18,6 +18,7 @@ import java.util.List;
 record SmallPeerAccess(SyncScopes scopes) implements DocumentAccess {
     private static final List<String> SYSTEM_NAMES = List.of(
             "all_collections",
+            "collection_sizes",
             "collections",
             "data_sync_info",
             "dual",
@@ -93,11 +94,12 @@ record SmallPeerAccess(SyncScopes scopes) implements DocumentAccess {
         return SYSTEM_NAMES;
     }
 
-    /** Hides the excerpt of the log, and the permissions of other peers. */
+    /** Hides the excerpt of the log, the sizes of withheld collections, and the permissions of other peers. */
     @Override
     public boolean mayReadSystemRow(String name, Value.Struct row) {
         return switch (name) {
             case "system_info" -> !row.get("key").equals(Value.of("recent_errors"));
+            case "collection_sizes" -> row.get("_id") instanceof Value.Text(String collection) && mayReadAll(collection);
             case "peer_access" -> row.get("is_local").equals(Value.TRUE);
             default -> true;
         };

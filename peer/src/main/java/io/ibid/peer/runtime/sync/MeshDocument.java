@@ -59,6 +59,7 @@ final class MeshDocument {
         MeshDocument mesh = new MeshDocument(database.presence().own());
         mesh.describeSelf(isServer, description, database.presence().details());
         database.sync().status().peerOverview().forEach(mesh::addSyncPeer);
+        database.sync().status().lastLogins().forEach(mesh::addLastLogin);
         database.presence().graph().others().forEach(mesh::addMember);
         for (RemoteQueries.ConnectedPeer peer : database.remoteQueries().connectedPeers()) {
             if (!peer.grant().userId().isEmpty()) {
@@ -93,6 +94,13 @@ final class MeshDocument {
             if (row.get("transport") instanceof Value.Text(String transport)) {
                 addLink(self, peer, transport, row);
             }
+        }
+    }
+
+    private void addLastLogin(PeerKey key, Grant login) {
+        Node peer = nodes.get(key.toString());
+        if (peer != null && !peer.isServer) {
+            peer.login = login;
         }
     }
 

@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -493,6 +494,13 @@ public final class SyncControl {
     public void parametersChanged() {
         onLoop(database::parametersChanged);
         lan.reconcile();
+    }
+
+    /** Drops the sync state of a remote peer, as its long absence would. Returns false and does nothing while the peer is connected. */
+    public boolean tryExpirePeer(PeerKey peer) {
+        AtomicBoolean isExpired = new AtomicBoolean();
+        onLoop(() -> isExpired.set(database.sync().tryExpirePeer(peer)));
+        return isExpired.get();
     }
 
     /** Sets the longest delay between two attempts to dial an address; 0 restores the built-in backoff. */

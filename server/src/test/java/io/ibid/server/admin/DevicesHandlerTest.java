@@ -1,0 +1,60 @@
+package io.ibid.server.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.Device;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.server.RealServer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+@Timeout(120)
+class DevicesHandlerTest {
+    private static final String REPORTS = "SELECT device_name, os FROM __small_peer_info";
+
+    @Test
+    void a_forgotten_device_stays_forgotten_after_a_restart_and_syncs_again_when_it_returns(@TempDir Path folder)
+            throws InterruptedException {
+        try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
+            String path = "/api/v5/mesh/" + device.peerKey();
+            device.mesh().introduce(Device.described("till", "{}"));
+            try (RealServer server = new RealServer(folder)) {
+                device.sync().start(List.of(), server.database.sync().listening());
+                await(() -> server.execute(REPORTS).body().contains("till"));
+                assertThat(server.call("DELETE", path, null).statusCode()).isEqualTo(409);
+                assertThat(server.call("DELETE", "/api/v5/mesh/till", null).body())
+                        .contains("invalid peer key");
+
+                device.sync().stop();
+                await(() -> server.call("DELETE", path, null).statusCode() == 200);
+            }
+            device.execute("INSERT INTO cars DOCUMENTS ({'_id': 'late'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
+                    .close();
+
+            try (RealServer server = new RealServer(folder)) {
+                assertThat(server.call("GET", "/api/v5/mesh", null).body())
+                        .doesNotContain(device.peerKey().toString());
+                assertThat(server.execute(REPORTS).body()).doesNotContain("till");
+
+                device.sync().start(List.of(), server.database.sync().listening());
+                await(() -> server.execute("SELECT * FROM cars").body().contains("late"));
+                await(() -> server.execute(REPORTS).body().contains("till"));
+            }
+        }
+    }
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(20);
+        }
+    }
+}
