@@ -118,8 +118,18 @@ class ConsoleAdminTest {
         browser.open(site, "/admin/settings");
         browser.press("All");
         browser.awaitText(String.valueOf(Long.MAX_VALUE));
+        browser.screenshot("settings");
+        browser.resize(390, 800);
+        browser.screenshot("settings-narrow");
+        assertThat(
+                        browser.script(
+                                "const box = document.querySelector('.admin-settings'); return box.scrollWidth <= box.clientWidth"))
+                .as("the values are in sight")
+                .isEqualTo(true);
         browser.fill("Search settings", "slow request");
+        browser.awaitText("Seconds after which a running statement is logged as slow");
         browser.press("Edit " + name);
+        assertThat(browser.find("dialog").getText()).contains("is logged as slow");
         assertThat(browser.fragment()).isEqualTo("#/admin/settings?show=all&search=slow+request");
         browser.fill("Value", "-1");
         browser.press("Save");

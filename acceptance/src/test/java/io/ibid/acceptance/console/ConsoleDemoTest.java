@@ -85,9 +85,12 @@ class ConsoleDemoTest {
         awaitNotes(browser, "Tacos", "Sushi", "Sushi", "Tacos");
         browser.screenshot("demo"); // the manual's docs/operations/images/console.png
         browser.assertAccessible();
+        try (ApiClient operator = operator()) {
+            operator.call("POST", "demo/peers/ben/note", json("{\"text\": \"Sushi bowl\"}"));
+        }
         browser.fill("Lunch, says carla", HOSTILE_TEXT);
         browser.press("Save at carla");
-        awaitNotes(browser, HOSTILE_TEXT, "Sushi", "Sushi", HOSTILE_TEXT);
+        awaitNotes(browser, HOSTILE_TEXT, "Sushi bowl", "Sushi bowl", HOSTILE_TEXT);
 
         browser.press("Reconnect");
         awaitNotes(browser, HOSTILE_TEXT, HOSTILE_TEXT, HOSTILE_TEXT, HOSTILE_TEXT);
@@ -101,6 +104,16 @@ class ConsoleDemoTest {
         browser.assertAccessible();
         assertThat(browser.script("return document.documentElement.scrollWidth"))
                 .isEqualTo(390L);
+
+        browser.reset();
+        browser.script("location.hash = '/data/notes?id=today'");
+        browser.await(
+                "the name of the author behind the relay",
+                () -> browser.find(".data-values").getText().contains("ben"));
+        browser.screenshot("demo-conflict");
+        browser.script("location.hash = '/data/features'");
+        browser.find(".data-grid[aria-label=features]");
+        browser.screenshot("demo-features");
     }
 
     @Test
@@ -111,7 +124,12 @@ class ConsoleDemoTest {
         browser.resize(1280, 1500);
         browser.screenshot("device-relayed");
         browser.press("Logs");
-        browser.find(".log-line");
+        browser.awaitText("Info and above");
+        assertThat(browser.findAll(".log-line.debug")).isEmpty();
+        browser.choose("Level", "All levels");
+        browser.find(".log-line.debug");
+        browser.fill("Search the log", "before the response was complete");
+        browser.awaitText("No lines");
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
 import io.ibid.acceptance.processes.Child;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.WebElement;
 
 /** The page of a device that has logged in with narrow permissions. The last tests stop the device and then the server. */
 @InBrowser
@@ -89,7 +91,22 @@ class ConsoleDeviceTest {
         assertThat(browser.find("[aria-label='Undelivered work']").getText())
                 .contains("notes", "<script>alert(2)", "change, visible", "No permission to write");
         browser.assertAccessible();
+        browser.resize(1280, 1500);
         browser.screenshot("device");
+
+        // The device's system:system_info still has the count of its last sample.
+        device.execute("INSERT INTO drafts DOCUMENTS ({'_id': 1}), ({'_id': 2}), ({'_id': 3})");
+        browser.press("Ask again");
+        browser.await("the new count", () -> browser.text().matches("(?s).*drafts\\s+3 documents.*"));
+        assertThat(browser.findAll(".stat"))
+                .map(WebElement::getText)
+                .filteredOn(figure -> figure.contains("Sampled"))
+                .singleElement()
+                .asString()
+                .startsWith("On disk");
+        assertThat(server.send(server.request("api/v5" + page).DELETE()).statusCode())
+                .as("forgetting a connected device")
+                .isEqualTo(409);
     }
 
     @Test
@@ -128,6 +145,7 @@ class ConsoleDeviceTest {
     void a_read_key_sees_the_page_but_neither_requests_logs_nor_queries(ConsoleBrowser browser) {
         browser.open(server.withNewKey("reader", "read"), page);
         browser.awaitText("_id.shop == 'north'");
+        assertThat(browser.text()).doesNotContain("Revoke login");
         browser.press("Logs");
         browser.awaitText("Request the log");
         assertThat(browser.find(".card-header button").isEnabled()).isFalse();
@@ -157,7 +175,11 @@ class ConsoleDeviceTest {
         browser.open(server, page);
         browser.awaitText("Offline");
         browser.awaitText("Reported");
-        assertThat(browser.text()).contains("SELECT * FROM `orders`", "_id.shop == 'north'");
+        assertThat(browser.text()).contains("SELECT * FROM `orders`", "_id.shop == 'north'", "Sampled");
+        assertThat(browser.text()).doesNotContain("unknown time");
+        browser.resize(390, 1200);
+        browser.screenshot("device-offline-narrow");
+        browser.reset();
 
         server.execute(
                 "UPDATE __small_peer_info SET recent_errors = [{'message': :text}, 7], local_subscriptions = 'none'",
@@ -171,12 +193,33 @@ class ConsoleDeviceTest {
         replaceLog("{\"level\": \"ERROR\", \"message\": \"rotated\"}\n", "torn: " + HOSTILE + "\n");
         browser.awaitText("torn: " + HOSTILE);
         assertThat(browser.find(".log-line.error").getText()).contains("rotated");
+    }
 
+    @Test
+    @Order(7)
+    void an_offline_device_is_revoked_and_forgotten(ConsoleBrowser browser) {
+        browser.open(server, page);
+        browser.press("Revoke login");
+        assertThat(browser.find("dialog").getText()).doesNotContain("reported this user id itself");
+        browser.assertAccessible();
+        browser.press("Revoke");
+        browser.awaitText("Revoked the logins");
+        assertThat(server.execute("SELECT args.user AS id FROM system:revocations"))
+                .containsExactly(Json.parse("{\"id\": " + json(HOSTILE) + "}"));
+
+        browser.press("Forget");
+        browser.find("dialog[open]");
+        browser.press("Forget");
+        browser.awaitText("No device has connected yet");
+        assertThat(server.execute("SELECT * FROM system:sync_peers")).isEmpty();
+        assertThat(server.execute("SELECT * FROM __small_peer_info")).isEmpty();
+        assertThat(Json.write(server.call("GET", "api/v5/audit", ""))).contains("device.forget");
+
+        browser.press("Inspect this server");
+        browser.awaitText("On disk");
         server.process().close();
         browser.find(".banner");
-        assertThat(browser.findAll(".log-line"))
-                .as("the page keeps what it has")
-                .isNotEmpty();
+        assertThat(browser.text()).as("the page keeps what it has").contains("On disk");
     }
 
     /** Stores an archive as a device uploads it, with one gzip member for each log file. */

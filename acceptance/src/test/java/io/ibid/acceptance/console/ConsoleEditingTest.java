@@ -46,6 +46,20 @@ class ConsoleEditingTest {
         browser.click("[data-row] a");
         browser.press("Edit");
 
+        data.edit("\"bolt\"", "bolt");
+        browser.await(
+                "the error",
+                () -> !browser.find("dialog .field-error").getText().isEmpty());
+        data.edit("bolt", "\"bolt\" 1");
+        browser.find("dialog .cm-lintRange-error");
+        data.edit("\"bolt\" 1", "\"bolt\"");
+        data.edit("\"untouched\": 1", "\"untouched\": 9223372036854775808");
+        browser.awaitText("does not fit into a 64-bit integer");
+        data.edit("9223372036854775808", "1.0");
+        browser.awaitText("integer becomes float");
+        data.edit("\"untouched\": 1.0", "\"untouched\":1");
+        browser.press("Format");
+        data.edit("\"untouched\": 1", "\"untouched\": 1");
         data.edit("\"stock\": 10", "\"stock\": 1.5");
         browser.awaitText("stock is a counter and needs a whole number");
         data.edit("\"stock\": 1.5", "\"stock\": 13");
@@ -68,6 +82,9 @@ class ConsoleEditingTest {
         browser.type(Keys.ESCAPE);
         browser.awaitNoText("Discard your changes?");
         data.submit("Save");
+        assertThat(browser.script("""
+                return document.querySelector('.toast').getBoundingClientRect().bottom <= document.querySelector('.data-pane > footer').getBoundingClientRect().top;
+                """)).as("the toast leaves the buttons free").isEqualTo(true);
 
         assertThat(data.rows("SELECT parts.*, MISSING photo FROM parts"))
                 .isEqualTo("[{'_id':{'shop':9007199254740993},'blobs':['AQID','second'],'emptied':{},'flattened':null,"
@@ -141,7 +158,7 @@ class ConsoleEditingTest {
         browser.open(site, "/none");
         data.go("/data/drafts");
         browser.press("Insert");
-        browser.find("dialog textarea:focus");
+        browser.find("dialog .cm-content:focus");
         browser.type("\"_id\": \"kept\"");
 
         browser.script("history.back()");

@@ -2,19 +2,24 @@ package io.ibid.acceptance.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.acceptance.processes.Child;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.ServerAddress;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
+import org.openqa.selenium.Point;
+import org.openqa.selenium.WebElement;
 import org.openqa.selenium.interactions.Actions;
 
 /** The graph and its lists, on a real server with devices that run in this JVM. */
@@ -98,6 +103,46 @@ class ConsoleMeshTest {
         browser.find("tbody a").sendKeys(Keys.ENTER);
         browser.awaitText("Subscriptions");
         assertThat(browser.fragment()).isEqualTo("#/mesh/" + till.peerKey());
+    }
+
+    @Test
+    void the_graph_loads_in_few_requests_under_a_rate_limit_and_tells_namesakes_apart(
+            ConsoleBrowser browser, @TempDir Path folder) {
+        try (Child server =
+                Site.start(folder, "serve", "--http=127.0.0.1:0", "--peer=127.0.0.1:0", "--rate-limit-address=5/s")) {
+            site = Site.of(server);
+            databaseId = "demo";
+            List<OpenDatabase> namesakes = List.of(connect("laptop"), connect("laptop"));
+            browser.open(site, "/mesh");
+            browser.awaitText("2 of 2 devices online");
+            browser.find(".node-key");
+
+            browser.open(site, "/");
+            browser.find(".node-key");
+            assertThat((Long) browser.script("return 1 + performance.getEntriesByType('resource').length"))
+                    .isLessThanOrEqualTo(30);
+            assertThat(namesakes)
+                    .allMatch(device -> browser.find(card(device))
+                            .getText()
+                            .contains(device.peerKey().toString().substring(0, 8)));
+            browser.screenshot("mesh-namesakes");
+
+            assertThat(browser.findAll(".link-label")).hasSize(2);
+            WebElement moved = browser.find(card(namesakes.getFirst()));
+            Point from = moved.getLocation();
+            Point self = browser.find(".node.self a").getLocation();
+            new Actions(browser.driver())
+                    .dragAndDropBy(moved, self.x + 280 - from.x, self.y - from.y)
+                    .perform();
+            browser.await(
+                    "a short link without a label",
+                    () -> browser.findAll(".link-label").size() == 1);
+
+            // A device's page sends more requests at once than the limit allows.
+            moved.click();
+            browser.awaitText("Answered");
+            browser.leavePage();
+        }
     }
 
     @Test

@@ -3,8 +3,10 @@ package io.ibid.acceptance.console;
 import static io.ibid.acceptance.console.ConsoleBrowser.HOSTILE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,6 +33,38 @@ class ConsoleQueryTest {
                 () -> texts(browser, "li[aria-selected=true] .cm-completionLabel")
                         .contains(expected));
         browser.type(Keys.TAB);
+    }
+
+    @Test
+    void a_result_keeps_the_order_of_its_projection_and_downloads_as_csv(ConsoleBrowser browser, Site site)
+            throws IOException {
+        site.execute("""
+                INSERT INTO lands DOCUMENTS ({'_id': 1, 'name': '=1+1', 'area': -1.0, '2': 'a,"b"'}),
+                  ({'_id': 9007199254740993, 'name': '007', 'area': [1, 2], '2': ' @x;=y'})""");
+        browser.open(site, viewOf("SELECT 'to be replaced'"));
+        browser.find(".cm-content:focus");
+
+        // Typing over coloured text must not violate the Content-Security-Policy.
+        browser.type(
+                Keys.chord(Keys.CONTROL, "a"),
+                "SELECT name, coalesce(area, 0), lands.area, `2`, 1 AS `-a`, _id FROM lands ORDER BY _id",
+                RUN);
+        browser.awaitText("2 rows");
+        assertThat(texts(browser, ".table th")).containsExactly("name", "($2)", "area", "2", "-a", "_id");
+        assertThat(browser.find(".table td").getDomAttribute("title")).isEqualTo("=1+1");
+        browser.screenshot("query-order");
+        browser.press("Download as CSV");
+
+        assertThat(Files.readAllLines(browser.awaitDownload("result\\.csv")))
+                .containsExactly(
+                        "name,($2),area,\"2\",'-a,_id",
+                        "'=1+1,-1.0,-1.0,\"a,\"\"b\"\"\",1,1",
+                        "\"007\",\"[1,2]\",\"[1,2]\",\"' @x;=y\",1,9007199254740993");
+        browser.press("Columns");
+        browser.click("[role=menuitemcheckbox]");
+        browser.await("the hidden column", () -> !texts(browser, ".table th").contains("name"));
+        browser.resize(390, 800);
+        browser.screenshot("query-narrow");
     }
 
     @Test

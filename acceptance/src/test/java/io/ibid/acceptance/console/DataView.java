@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.openqa.selenium.WebElement;
 
 /** What the tests of the Data view share. */
 record DataView(ConsoleBrowser browser, Site site) {
@@ -67,11 +68,20 @@ record DataView(ConsoleBrowser browser, Site site) {
     /** Replaces a part of the editor's text. */
     void edit(String before, String after) {
         browser.script("""
-                const [field, before, after] = arguments;
-                if (!field.value.includes(before)) throw new Error(`The editor does not have ${before}: ${field.value}`);
-                field.value = field.value.replace(before, () => after);
-                field.dispatchEvent(new Event('input'));
-                """, browser.find("dialog textarea"), before, after);
+                const [content, before, after] = arguments;
+                const view = (await load('@codemirror/view')).EditorView.findFromDOM(content);
+                const from = view.state.doc.toString().indexOf(before);
+                if (from < 0) throw new Error(`The editor does not have ${before}: ${view.state.doc}`);
+                view.dispatch({ changes: { from, to: from + before.length, insert: after } });
+                """, browser.find("dialog .cm-content"), before, after);
+    }
+
+    /** The cell of a field in the grid's row with this index. */
+    WebElement cell(int row, String field) {
+        return browser.await("the cell " + field, () -> (WebElement) browser.script("""
+                const column = [...document.querySelectorAll('.data-grid thead th')].find((header) => header.textContent.trim() === arguments[1]);
+                return document.querySelectorAll('[data-row]')[arguments[0]]?.cells[column?.cellIndex];
+                """, row, field));
     }
 
     /** Presses the button of a dialog, and waits until the dialog has closed. */

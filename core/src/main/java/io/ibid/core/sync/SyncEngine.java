@@ -32,7 +32,6 @@ import io.ibid.core.sync.progress.Deliveries;
 import io.ibid.core.sync.progress.InitialSync;
 import io.ibid.core.sync.progress.MisdatedDocuments;
 import io.ibid.core.sync.progress.PeerProgress;
-import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.progress.PeerRegistry;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.StoreIdRenewal;

@@ -22,10 +22,11 @@ public final class DevicesHandler {
 
     public void forget(Exchange exchange) {
         PeerKey peer = PeerKey.parse(exchange.parameter("peerKey"));
-        Value.Struct forgotten =
-                Value.Struct.builder(1).put("peerKey", Value.of(peer.toString())).build();
+        Value.Struct forgotten = Value.Struct.builder(1)
+                .put("peerKey", Value.of(peer.toString()))
+                .build();
         OpenDatabase database = exchange.database().open();
-        if (peer.equals(database.peerKey()) || !database.sync().tryExpirePeer(peer)) {
+        if (peer.toString().equals(database.peerKey()) || !database.sync().tryExpirePeer(peer)) {
             throw Failure.conflict("cannot forget " + peer + ", because it is connected")
                     .refusal();
         }

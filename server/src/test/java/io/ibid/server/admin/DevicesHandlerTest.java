@@ -31,6 +31,9 @@ class DevicesHandlerTest {
                 device.sync().start(List.of(), server.database.sync().listening());
                 await(() -> server.execute(REPORTS).body().contains("till"));
                 assertThat(server.call("DELETE", path, null).statusCode()).isEqualTo(409);
+                assertThat(server.call("DELETE", "/api/v5/mesh/" + server.database.peerKey(), null)
+                                .statusCode())
+                        .isEqualTo(409);
                 assertThat(server.call("DELETE", "/api/v5/mesh/till", null).body())
                         .contains("invalid peer key");
 

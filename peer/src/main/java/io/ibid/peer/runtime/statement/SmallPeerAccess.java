@@ -99,7 +99,8 @@ record SmallPeerAccess(SyncScopes scopes) implements DocumentAccess {
     public boolean mayReadSystemRow(String name, Value.Struct row) {
         return switch (name) {
             case "system_info" -> !row.get("key").equals(Value.of("recent_errors"));
-            case "collection_sizes" -> row.get("_id") instanceof Value.Text(String collection) && mayReadAll(collection);
+            case "collection_sizes" ->
+                row.get("_id") instanceof Value.Text(String collection) && mayReadAll(collection);
             case "peer_access" -> row.get("is_local").equals(Value.TRUE);
             default -> true;
         };

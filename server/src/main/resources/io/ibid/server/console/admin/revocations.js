@@ -13,18 +13,20 @@ const TARGETS = [
   { id: 'condition', label: 'By condition' },
 ];
 
-function NewRevocation({ onCreated, onClose }) {
+/** `user` and `reason` fill the fields. */
+export function NewRevocation({ onCreated, onClose, children, ...initial }) {
   const [target, setTarget] = useState('user');
-  const [user, setUser] = useState('');
+  const [user, setUser] = useState(initial.user ?? '');
   const [filter, setFilter] = useState('');
-  const [reason, setReason] = useState('');
+  const [reason, setReason] = useState(initial.reason ?? '');
   async function create() {
     await request(PATH, { body: target === 'user' ? { filter: 'userID = :user', args: { user }, reason } : { filter, reason } });
     toast('Revoked the logins');
-    onCreated();
+    onCreated?.();
   }
   return html`
     <${FormDialog} title="Revoke logins" action="Revoke" danger onSubmit=${create} onClose=${onClose}>
+      ${children}
       <${Segmented} label="Whose logins" items=${TARGETS} value=${target} onChange=${setTarget} />
       ${target === 'user'
         ? html`<${TextField} label="User id" required autofocus value=${user} onChange=${setUser} />`

@@ -22,6 +22,9 @@ async function loadSettings(signal) {
   return settings.map((setting) => ({ ...setting, value: items[0][setting.name] }));
 }
 
+/** Backticks in the text enclose code. */
+const Description = ({ text }) => html`<p class="muted admin-description">${text.split('`').map((part, index) => (index % 2 ? html`<code>${part}</code>` : part))}</p>`;
+
 function EditSetting({ setting, onChanged, onClose }) {
   const [text, setText] = useState(stringify(setting.value));
   async function save() {
@@ -35,6 +38,7 @@ function EditSetting({ setting, onChanged, onClose }) {
   ];
   return html`
     <${FormDialog} title=${setting.name} action="Save" onSubmit=${save} onClose=${onClose}>
+      <${Description} text=${setting.description} />
       <${Properties} entries=${entries} />
       <${TextField} label="Value" hint="As JSON, so a string needs double quotes." mono required autofocus value=${text} onChange=${setText} />
     <//>
@@ -62,17 +66,19 @@ export function Settings({ params: { search = '', show } }) {
   const [edited, setEdited] = useState(null);
   const settings = useLoad(loadSettings, []);
   const filter = FILTERS.find(({ id }) => id === show) ?? FILTERS[0];
-  const wanted = search.trim().toLowerCase().replaceAll(' ', '_');
-  const shown = { ...settings, data: settings.data?.filter((setting) => filter.accepts(setting) && setting.name.includes(wanted)) };
+  const wanted = search.trim().toLowerCase();
+  const isFound = ({ name, description }) => name.includes(wanted.replaceAll(' ', '_')) || description.toLowerCase().includes(wanted);
+  const shown = { ...settings, data: settings.data?.filter((setting) => filter.accepts(setting) && isFound(setting)) };
   const value = (setting) => html`
     <span class="row"><${JsonValue} value=${setting.value} />${isChanged(setting) && html`<${Badge} tone="accent">changed<//>`}</span>
   `;
   const actions = (setting) => html`<${Actions} setting=${setting} onEdit=${() => setEdited(setting)} onChanged=${settings.reload} />`;
   const columns = [
-    { title: 'Name', class: 'mono', cell: ({ name }) => name },
+    { title: 'Setting', cell: ({ name, description }) => html`<strong class="mono">${name}</strong><${Description} text=${description} />` },
     { title: 'Value', class: 'mono', cell: value },
     { title: 'Actions', class: 'actions', cell: actions },
   ];
+  const empty = html`<${Empty} icon="search" title="No setting matches" />`;
   const lifetime = identity().kind === 'server' ? 'survives a restart' : 'lasts until this peer stops';
   return html`
     <${Page} title="Settings" description="The system parameters of this database. A change applies at once, and ${lifetime}.">
@@ -80,7 +86,7 @@ export function Settings({ params: { search = '', show } }) {
         <${SearchField} class="grow" label="Search settings" value=${search} onChange=${(text) => setParams({ search: text })} />
         <${Segmented} label="Settings to show" items=${FILTERS} value=${filter.id} onChange=${(id) => setParams({ show: id })} />
       </div>
-      <${ResourceTable} label="Settings" resource=${shown} columns=${columns} rowKey=${({ name }) => name} empty=${html`<${Empty} icon="search" title="No setting matches" />`} />
+      <${ResourceTable} class="admin-settings" label="Settings" resource=${shown} columns=${columns} rowKey=${({ name }) => name} empty=${empty} />
       ${edited && html`<${EditSetting} setting=${edited} onChanged=${settings.reload} onClose=${() => setEdited(null)} />`}
     <//>
   `;

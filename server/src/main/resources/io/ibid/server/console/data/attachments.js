@@ -5,9 +5,10 @@ import { requestBlob, saveFile } from '../api.js';
 import { formatBytes } from '../format.js';
 import { useAction, useLoad } from '../hooks.js';
 import { html } from '../html.js';
+import { fieldOf } from '../json.js';
 import { Button, ErrorNotice, FormDialog, Loading, Notice, TextField, toast } from '../ui/index.js';
 import { AttachmentLabel, attachmentName } from './fields.js';
-import { fieldOf, hiddenType } from './rows.js';
+import { hiddenType } from './rows.js';
 import { saveChanges, uploadAttachment } from './writes.js';
 
 const SAMPLE_BYTES = 16_000;

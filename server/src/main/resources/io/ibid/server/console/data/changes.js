@@ -1,6 +1,6 @@
 // Finds the fields that an edit has changed, and how each must be written to keep its type.
-import { Float, isEqual, typeOf } from '../json.js';
-import { binaryPaths, fieldOf, hiddenType, isObject, pathText, valueAt } from './rows.js';
+import { fieldOf, Float, isEqual, parse, typeOf } from '../json.js';
+import { binaryPaths, hiddenType, isObject, pathText, valueAt } from './rows.js';
 
 /**
  * @typedef {object} Change
@@ -15,6 +15,22 @@ import { binaryPaths, fieldOf, hiddenType, isObject, pathText, valueAt } from '.
 const BASE64 = /^([A-Za-z0-9+/]{4})*([A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/;
 
 const isInteger = (value) => typeof value === 'bigint' || Number.isInteger(value);
+
+/** Like `typeOf`, but it tells an integer from a float. */
+export const typeNameOf = (value) => (typeOf(value) !== 'number' ? typeOf(value) : isInteger(value) ? 'integer' : 'float');
+
+function requireStorable(value) {
+  if (typeof value === 'bigint' && BigInt.asIntN(64, value) !== value) throw new Error(`${value} does not fit into a 64-bit integer.`);
+  if (typeof value === 'number' && !Number.isFinite(value)) throw new Error('A number is too large for a float.');
+  if (Array.isArray(value) || isObject(value)) Object.values(value).forEach(requireStorable);
+}
+
+/** Parses JSON that the user has typed, and throws for a number that the database would round or refuse. */
+export function parseStorable(text) {
+  const value = parse(text);
+  requireStorable(value);
+  return value;
+}
 
 function increment(path, type, before, after) {
   if (isInteger(before) && isInteger(after)) return { kind: 'increment', path, type, value: BigInt(after) - BigInt(before) };
@@ -37,10 +53,12 @@ function findStrings(value, strings, path = []) {
 function binaryAfterEdit(row, path, before, after) {
   const paths = binaryPaths(row, path);
   if (paths.length === 0) return [];
-  if (paths[0].length > 0) return findStrings(after, new Set(paths.map((inner) => valueAt(before, inner))));
-  if (typeof after !== 'string') return [];
-  if (!BASE64.test(after)) throw new Error(`${pathText(path)} is binary and needs Base64 text. To give it another type, remove it first.`);
-  return paths;
+  const kept = findStrings(after, new Set(paths.map((inner) => valueAt(before, inner))));
+  const isNewIn = (value, text) => typeof text === 'string' && findStrings(value, new Set([text])).length === 0;
+  const edited = paths.filter((inner) => isNewIn(before, valueAt(after, inner)) && isNewIn(after, valueAt(before, inner)));
+  const wrong = edited.find((inner) => !BASE64.test(valueAt(after, inner)));
+  if (wrong) throw new Error(`${pathText([...path, ...wrong])} is binary and needs Base64 text. To give it another type, remove it first.`);
+  return [...kept, ...edited];
 }
 
 function changesOfField(row, path, before, after) {

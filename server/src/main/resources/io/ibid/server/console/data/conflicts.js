@@ -4,6 +4,7 @@ import { formatTime } from '../format.js';
 import { useLoad } from '../hooks.js';
 import { html } from '../html.js';
 import { stringify } from '../json.js';
+import { nodesOf } from '../mesh/model.js';
 import { can, identity } from '../session.js';
 import { Badge, Button, confirm, Icon, JsonTree, JsonValue, toast } from '../ui/index.js';
 import { AttachmentLabel, typeName } from './fields.js';
@@ -15,15 +16,32 @@ const INITIAL_TIME = 0;
 
 const unknownAuthor = (author) => `Author ${author.slice(0, 8)}`;
 
+const ASK_RELAYED = 'SYNC CONTEXT (PEERS WHERE hops > 1) SELECT _id FROM system:authors WHERE isLocal';
+
 /** The names of those authors that are peers known here, by author. Restricted permissions allow neither of the two requests. */
-async function loadAuthorNames(authors, signal) {
-  if (identity().isRestricted) return new Map();
-  const [{ items }, { nodes }] = await Promise.all([
+async function loadKnownAuthors(authors, signal) {
+  if (identity().isRestricted) return { names: new Map(), nodes: new Map() };
+  const [{ items }, mesh] = await Promise.all([
     execute('SELECT * FROM system:authors WHERE _id IN :authors', { authors }, { signal }),
     request('api/v5/mesh', { signal }),
   ]);
-  const deviceName = (peerKey) => nodes.find((node) => node.peerKey === peerKey)?.deviceName || `Device ${peerKey.slice(0, 10)}`;
-  return new Map(items.map(({ _id, peerKey, isLocal }) => [_id, isLocal ? `This ${identity().kind}` : deviceName(peerKey)]));
+  const nodes = nodesOf(mesh);
+  const names = new Map(items.map(({ _id, peerKey, isLocal }) => [_id, isLocal ? `This ${identity().kind}` : nodes.get(peerKey)?.name]));
+  return { names, nodes };
+}
+
+/** Only a device behind a relay knows which authors it is, so it is asked. */
+async function askRelayedAuthors(nodes, signal) {
+  const { result } = await request('api/v5/sync/remote_execute', { body: { statement: ASK_RELAYED }, signal, isRead: true });
+  return new Map(result.flatMap(({ peer, items }) => items.map((item) => [item?._id, nodes.get(peer)?.name])));
+}
+
+/** Returns the function that names an author. Where a request fails, the author's id has to do. */
+function useAuthorNames(authors) {
+  const known = useLoad((signal) => loadKnownAuthors(authors, signal), [authors.join()]).data;
+  const isWorthAsking = () => can('admin') && authors.some((author) => !known.names.has(author)) && [...known.nodes.values()].some(({ status }) => status === 'relayed');
+  const relayed = useLoad(async (signal) => (known && isWorthAsking() ? askRelayedAuthors(known.nodes, signal) : null), [known]).data;
+  return (author) => known?.names.get(author) ?? relayed?.get(author) ?? unknownAuthor(author);
 }
 
 const Value = ({ value, type }) => (type === 'ATTACHMENT' ? html`<${AttachmentLabel} token=${value} />` : html`<${JsonTree} value=${value} />`);
@@ -59,8 +77,7 @@ export function ConcurrentValues({ values, authorName = unknownAuthor, onChoose 
 
 export function Conflicts({ collection, row }) {
   const authors = [...new Set(row.conflicts.flatMap(({ values }) => values.map(({ author }) => author)))];
-  const names = useLoad((signal) => loadAuthorNames(authors, signal), [authors.join()]);
-  const authorName = (author) => names.data?.get(author) ?? unknownAuthor(author);
+  const authorName = useAuthorNames(authors);
   async function choose(conflict, chosen) {
     const field = pathText(conflict.path);
     const isKept = await confirm({

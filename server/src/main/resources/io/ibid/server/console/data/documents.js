@@ -8,8 +8,9 @@ import { html } from '../html.js';
 import { isEqual } from '../json.js';
 import { href, setParams } from '../router.js';
 import { can, identity } from '../session.js';
-import { Button, confirm, Empty, ErrorNotice, Loaded, Notice, toast } from '../ui/index.js';
-import { RowTable, RowTrees } from './row-views.js';
+import { Button, ColumnsMenu, confirm, Empty, ErrorNotice, Loaded, Notice, toast, useColumnLayout } from '../ui/index.js';
+import { fieldNames, Grid } from './grid.js';
+import { RowTrees } from './row-views.js';
 import { useRowWindow } from './row-window.js';
 import { decodeKey, idText } from './rows.js';
 import { Scroller } from './scroller.js';
@@ -101,6 +102,7 @@ export function Documents({ selection, params, empty }) {
   const onSettle = usePositionInAddress(params, rowWindow);
   const count = useCount(collection);
   const marks = useMarks();
+  const layout = useColumnLayout(collection);
   const isFiltered = conditionOf(selection) !== '';
   const { error } = rowWindow.page;
 
@@ -110,9 +112,13 @@ export function Documents({ selection, params, empty }) {
       const action = html`<${Button} onClick=${() => setParams({ filter: null, conflicts: null }, { replace: false })}>Show all documents<//>`;
       return html`<${Empty} icon="search" title="No document matches" action=${action}>Those that come to match appear here at once.<//>`;
     }
+    const isGrid = params.as !== 'tree';
+    const fields = fieldNames(page.rows, sort);
     const status = html`
+      ${isGrid && html`<${ColumnsMenu} names=${fields} layout=${layout} />`}
       <div class="row grow">
         ${marks?.keys.size > 0 ? html`<${MarkActions} ...${{ collection, marks }} />` : html`<span class="muted">${describeSize(page, count, isFiltered)}</span>`}
+        ${isGrid && marks?.keys.size === 0 && !params.id && html`<span class="faint wide-only">· Double-click a cell to change it</span>`}
       </div>
     `;
     const linkTo = (id) => href(['data', collection], { ...params, id });
@@ -120,7 +126,7 @@ export function Documents({ selection, params, empty }) {
       setParams({ sort: name === '_id' ? null : name, order: isDescending ? 'desc' : null, at: null, atValue: null }, { replace: false });
     return html`
       <${Scroller} ...${{ rowWindow, page, sort, status, onSettle }}>
-        <${params.as === 'tree' ? RowTrees : RowTable} rows=${page.rows} openKey=${params.id} ...${{ selection, linkTo, marks, onSort }} />
+        <${isGrid ? Grid : RowTrees} rows=${page.rows} openKey=${params.id} ...${{ fields, layout, selection, linkTo, marks, onSort }} />
       <//>
     `;
   }

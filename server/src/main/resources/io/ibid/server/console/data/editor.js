@@ -1,39 +1,26 @@
 // The dialogs that insert and edit documents as JSON.
-import { useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 import { plural } from '../format.js';
 import { html } from '../html.js';
-import { isEqual, parse, stringify } from '../json.js';
+import { isEqual, stringify } from '../json.js';
 import { href, navigate, setParams } from '../router.js';
 import { Badge, confirm, FormDialog, JsonValue, Notice, TextField, toast } from '../ui/index.js';
-import { changesOf } from './changes.js';
+import { changesOf, parseStorable, typeNameOf } from './changes.js';
+import { JsonField } from './json-field.js';
 import { isObject, pathText, valueAt } from './rows.js';
 import { insertDocuments, saveChanges } from './writes.js';
 
 const NEW_DOCUMENT = '{\n  \n}';
-const FIRST_FIELD_OFFSET = NEW_DOCUMENT.lastIndexOf('\n');
 
 /** `{value}`, or `{problem}` with the message of what `read` has thrown for the parsed text. */
 function useParsed(text, read) {
   return useMemo(() => {
     try {
-      const parsed = parse(text);
-      stringify(parsed); // refuses a number such as 1e999
-      return { value: read(parsed) };
+      return { value: read(parseStorable(text)) };
     } catch (error) {
       return { problem: error.message };
     }
   }, [text]);
-}
-
-function submitOnControlEnter(event) {
-  if (event.key === 'Enter' && (event.ctrlKey || event.metaKey)) event.target.form.querySelector('[type=submit]').click();
-}
-
-/** The caret begins where the first field does, and not behind the document. */
-function JsonField(props) {
-  const box = useRef();
-  useLayoutEffect(() => box.current.querySelector('textarea').setSelectionRange(FIRST_FIELD_OFFSET, FIRST_FIELD_OFFSET), []);
-  return html`<div ref=${box}><${TextField} label="JSON" mono rows=${16} wrap="off" onKeyDown=${submitOnControlEnter} ...${props} /></div>`;
 }
 
 /** While it is active, the browser asks before a reload. Where the browser allows it, the back button calls `onBack` instead of leaving. */
@@ -96,12 +83,14 @@ export function InsertDialog({ selection, onClose }) {
 }
 
 /** `isOutdated` tells that the field has changed since the editor opened, and `current` is its value now. */
-function ChangeLine({ change: { kind, path, value }, isOutdated, current }) {
+function ChangeLine({ change: { kind, path, value }, before, isOutdated, current }) {
   const tone = { set: 'accent', increment: 'success', remove: 'danger' }[kind];
+  const changesType = kind === 'set' && before !== undefined && typeNameOf(before) !== typeNameOf(value);
   return html`
     <li>
       <${Badge} tone=${tone}>${kind}<//><code>${pathText(path)}</code>
       ${kind !== 'remove' && html`<code class="truncate">${kind === 'set' ? '= ' : 'by '}<${JsonValue} value=${value} limit=${80} /></code>`}
+      ${changesType && html`<${Badge} tone="warning">${typeNameOf(before)} becomes ${typeNameOf(value)}<//>`}
       ${isOutdated && html`<${Badge} tone="warning">${kind === 'increment' ? `is now ${stringify(current) ?? 'removed'}` : 'overwrites a newer value'}<//>`}
     </li>
   `;
@@ -113,8 +102,8 @@ export function EditDialog({ collection, opened, latest, onClose }) {
   const [text, setText] = useState(original);
   const { value: changes, problem } = useParsed(text, (edited) => changesOf(opened, edited));
   function changeLine(change) {
-    const current = valueAt((latest ?? opened).document, change.path);
-    return html`<${ChangeLine} change=${change} current=${current} isOutdated=${!isEqual(valueAt(opened.document, change.path), current)} />`;
+    const [before, current] = [opened, latest ?? opened].map((row) => valueAt(row.document, change.path));
+    return html`<${ChangeLine} ...${{ change, before, current }} isOutdated=${!isEqual(before, current)} />`;
   }
   async function save() {
     await saveChanges(collection, opened.key, changes);

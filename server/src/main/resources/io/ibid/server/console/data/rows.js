@@ -1,5 +1,5 @@
 // A document as the Data view reads it, and the keys by which statements and addresses refer to it.
-import { isEqual, parse, stringify, typeOf } from '../json.js';
+import { fieldOf, isEqual, parse, stringify, typeOf } from '../json.js';
 
 /** @typedef {Array<string|number>} Path the names and array indexes that lead to a value */
 
@@ -14,9 +14,6 @@ import { isEqual, parse, stringify, typeOf } from '../json.js';
 /** @typedef {{value: *, binary: Path[]}} Key a value, with the paths of the Base64 texts in it that stand for binary values */
 
 export const isObject = (value) => typeOf(value) === 'object';
-
-/** The field of an object. Unlike `object[name]`, it finds nothing for `constructor` or `__proto__` unless the document has it. */
-export const fieldOf = (object, name) => (Object.hasOwn(object, name) ? object[name] : undefined);
 
 export const valueAt = (value, path) => path.reduce((inner, step) => (inner instanceof Object ? fieldOf(inner, step) : undefined), value);
 

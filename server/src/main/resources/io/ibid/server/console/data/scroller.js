@@ -52,7 +52,7 @@ function useScrollAnchor(scroller, page) {
 function moveFocusBetweenRows(event) {
   const row = event.target.closest('[data-row]');
   const neighbour = { ArrowUp: row?.previousElementSibling, ArrowDown: row?.nextElementSibling }[event.key];
-  if (!neighbour) return;
+  if (!neighbour || event.defaultPrevented) return;
   event.preventDefault();
   neighbour.querySelector(event.target.matches('input') ? 'input' : 'a').focus();
 }

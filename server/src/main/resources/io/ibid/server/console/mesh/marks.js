@@ -3,6 +3,9 @@ import { classes, html } from '../html.js';
 import { Icon } from '../ui/index.js';
 import { describeLag, describeLink, describeRate, deviceHref, statusOf, transportOf } from './labels.js';
 
+const CARD = { width: 168, height: 56 };
+const LABEL = { width: 90, height: 26 };
+
 const at = ({ x, y }) => ({ left: `${x}px`, top: `${y}px` });
 
 export function NodeCard({ node, place, isDimmed, isTroubled, isTabStop, children }) {
@@ -19,7 +22,11 @@ export function NodeCard({ node, place, isDimmed, isTroubled, isTabStop, childre
       >
         <span class="node-head">
           <span class="node-icon"><${Icon} name=${node.role} size=${18} /></span>
-          <span class="node-text"><strong class="truncate">${node.name}</strong><span class="node-status">${status}</span></span>
+          <span class="node-text">
+            <strong class="truncate">${node.keyStart ? node.name.slice(0, -node.keyStart.length) : node.name}</strong>
+            ${node.keyStart && html`<span class="node-key">${node.keyStart}</span>`}
+            <span class="node-status">${status}</span>
+          </span>
           ${isTroubled && html`<${Icon} name="alert" size=${14} class="node-alert" />`}
         </span>
         ${children}
@@ -46,9 +53,17 @@ export function LinkLine({ link, from, to, isAnimated, isDimmed }) {
   `;
 }
 
+/** Whether a label would cover more than half of what the two cards leave of the line. */
+function isShort(from, to) {
+  const [dx, dy] = [Math.abs(to.x - from.x), Math.abs(to.y - from.y)];
+  const shareUnder = ({ width, height }) => Math.min(width / dx, height / dy);
+  return shareUnder(LABEL) > (1 - shareUnder(CARD)) / 2;
+}
+
+/** A short link gets no label for its transport, which its colour shows too. */
 export function LinkLabel({ link, from, to, children }) {
   const rate = describeRate(link);
-  if (link.state === 'down') return null;
+  if (link.state === 'down' || (link.state === 'up' && !link.cable && isShort(from, to))) return null;
   return html`
     <div class="link-label ${link.state}" style=${at({ x: (from.x + to.x) / 2, y: (from.y + to.y) / 2 })}>
       <span class="truncate">${describeLink(link)}</span>${children} ${rate && html`<span class="link-rate">${rate}</span>`}

@@ -2,11 +2,12 @@
 import { request } from '../api.js';
 
 /**
- * A node of the response, with a `name` that is never empty.
+ * A node of the response, with a `name` that is never empty and tells it from the others.
  *
  * @typedef {object} Node
  * @property {string} peerKey
  * @property {string} name
+ * @property {string} [keyStart] the end of `name`, if another node would have the same one
  * @property {'server'|'device'} role
  * @property {'self'|'connected'|'relayed'|'offline'} status as the process that serves the console sees it
  * @property {?object} sync the peer's row of system:sync_peers
@@ -31,21 +32,28 @@ import { request } from '../api.js';
 /** Less than this between two responses is a keepalive, and no traffic worth showing. */
 const KEEPALIVE_BYTES = 48;
 
+/** The first three characters of all keys are nearly the same. */
+const KEY_START_LENGTH = 8;
+
 const pairId = ({ from, to }) => [from, to].sort().join(':');
 const collator = new Intl.Collator('en', { numeric: true });
 const rank = (node) => (node.status === 'self' ? 0 : node.role === 'server' ? 1 : 2);
 
 export const shortKey = (peerKey) => `${peerKey.slice(0, 10)}…`;
 
-function nodesOf(response, demo) {
+/** @returns {Map<string, Node>} */
+export function nodesOf(response, demo) {
   const nodes = new Map(response.nodes.map((node) => [node.peerKey, node]));
   for (const { peerKey, name } of demo?.peers ?? []) {
     nodes.set(peerKey, { peerKey, role: 'device', status: 'offline', ...nodes.get(peerKey), deviceName: name });
   }
-  const named = [...nodes.values()].map((node) => ({
-    ...node,
-    name: node.deviceName || (node.role === 'server' ? 'Server' : shortKey(node.peerKey)),
-  }));
+  const ownName = (node) => node.deviceName || (node.role === 'server' ? 'Server' : shortKey(node.peerKey));
+  const named = [...Map.groupBy(nodes.values(), ownName)].flatMap(([name, namesakes]) =>
+    namesakes.map((node) => {
+      const keyStart = namesakes.length > 1 ? node.peerKey.slice(0, KEY_START_LENGTH) : undefined;
+      return { ...node, keyStart, name: keyStart ? `${name} ${keyStart}` : name };
+    }),
+  );
   named.sort((a, b) => rank(a) - rank(b) || collator.compare(a.name, b.name) || collator.compare(a.peerKey, b.peerKey));
   return new Map(named.map((node) => [node.peerKey, node]));
 }

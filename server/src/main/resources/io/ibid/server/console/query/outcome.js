@@ -1,11 +1,10 @@
 // The lower half of the view: the rows, plan or error of a run.
 import { useState } from 'preact/hooks';
-import { isConnected, saveFile } from '../api.js';
+import { isConnected } from '../api.js';
 import { formatDuration, plural } from '../format.js';
 import { html } from '../html.js';
-import { stringify } from '../json.js';
 import { useStore } from '../store.js';
-import { Badge, Button, Empty, Forbidden, Loading, Notice, ResultRows, Tabs } from '../ui/index.js';
+import { Badge, Empty, Forbidden, Loading, Notice, ResultRows, Tabs } from '../ui/index.js';
 import { Advice } from './advice.js';
 import { Plan } from './plan.js';
 
@@ -47,7 +46,6 @@ function Result({ run: { submission, sent, envelope, elapsedMs, isObserved }, on
   ];
   const shown = tab === 'json' ? envelope.items : rows;
   const isCut = sent !== statement.text && rows.length === limit;
-  const download = () => saveFile(new Blob([stringify(rows, 2)]), 'result.json');
   const planPane = () => html`
     <div class="scroll stack query-padded">
       ${statement.verb !== 'INSERT' && html`<${Advice} text=${statement.innerText} args=${args} onCreated=${() => statement.isRepeatable && onRunAgain()} />`}
@@ -55,7 +53,9 @@ function Result({ run: { submission, sent, envelope, elapsedMs, isObserved }, on
     </div>
   `;
   const rowsPane = () =>
-    shown.length > 0 ? html`<${ResultRows} rows=${shown} asJson=${tab === 'json'} />` : html`<${NoRows} envelope=${envelope} verb=${statement.verb} />`;
+    shown.length > 0
+      ? html`<${ResultRows} rows=${shown} projection=${statement.projection} asJson=${tab === 'json'} />`
+      : html`<${NoRows} envelope=${envelope} verb=${statement.verb} />`;
   return html`
     <div class="query-result-bar">
       <${Tabs} label="Form of the result" items=${tabs.filter(Boolean)} value=${tab} onChange=${setTab} />
@@ -63,7 +63,6 @@ function Result({ run: { submission, sent, envelope, elapsedMs, isObserved }, on
       ${isCut && html`<${Badge} tone="warning">Cut off at the limit<//>`}
       <span class="muted nowrap" role="status">${statement.prefix !== 'EXPLAIN' && plural(rows.length, 'row')}</span>
       ${isObserved ? html`<${Liveness} />` : html`<span class="faint nowrap wide-only">${formatDuration(elapsedMs)}</span>`}
-      ${rows.length > 0 && html`<${Button} kind="ghost" small icon="download" label="Download as JSON" onClick=${download} />`}
     </div>
     ${envelope.warnings.map(({ description }) => html`<div class="query-warning"><${Notice} tone="warning">${description}<//></div>`)}
     ${tab === 'plan' ? planPane() : rowsPane()}

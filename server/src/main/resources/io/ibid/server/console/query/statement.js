@@ -3,6 +3,8 @@ import { nameOf, tokenize, wordOf } from './tokens.js';
 
 const PLAN_PREFIXES = ['EXPLAIN', 'PROFILE', 'ADVISE'];
 const REMOVALS = { DELETE: 'deletes documents on every device', EVICT: 'removes documents from this database', TOMBSTONE: 'deletes documents on every device', DROP: 'drops an index' };
+const PROJECTION_ENDS = ['FROM', 'WHERE', 'ORDER', 'LIMIT'];
+const NESTING = new Map(Object.entries({ '(': 1, '[': 1, '{': 1, ')': -1, ']': -1, '}': -1 }));
 
 /** Whether the name of a collection follows the token at `index`. */
 export function introducesCollection(tokens, index) {
@@ -64,6 +66,23 @@ export class Statement {
       const alias = nameOf(tokens[wordOf(tokens[at + 1]) === 'AS' ? at + 2 : at + 1]) ?? name;
       return name === undefined ? [] : [{ name, isSystem: hasSource && wordOf(tokens[index + 1]) === 'SYSTEM', alias }];
     });
+  }
+
+  /** For each column that the SELECT or RETURNING lists, the names that its field may have: that of its position, or else its last word. */
+  get projection() {
+    const isKeyword = (index, word) => wordOf(this.tokens[index]) === word && this.tokens[index - 1]?.text !== '.';
+    const start = this.tokens.findIndex((_, index) => isKeyword(index, this.verb === 'SELECT' ? 'SELECT' : 'RETURNING'));
+    if (start < 0) return [];
+    const lastTokens = [undefined];
+    let depth = 0;
+    for (let index = start + 1; index < this.tokens.length; index++) {
+      const token = this.tokens[index];
+      if (depth === 0 && PROJECTION_ENDS.some((word) => isKeyword(index, word))) break;
+      depth += NESTING.get(token.text) ?? 0;
+      if (depth === 0 && token.text === ',') lastTokens.push(undefined);
+      else lastTokens[lastTokens.length - 1] = token;
+    }
+    return lastTokens.map((token, index) => [`($${index + 1})`, nameOf(token) ?? token?.text]);
   }
 
   hasKeyword(word) {

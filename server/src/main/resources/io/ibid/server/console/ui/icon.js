@@ -22,6 +22,7 @@ const PATHS = {
   'chevron-up': 'M6 15l6-6 6 6',
   clock: `${circle(12, 12, 9)}M12 7v5l3.5 2`,
   close: 'M6 6l12 12M18 6 6 18',
+  columns: `${box(3, 4, 18, 16)}M9 4v16M15 4v16`,
   conflict: `${circle(6, 5, 2)}${circle(18, 5, 2)}${circle(12, 19, 2)}M6 7c0 6 6 3 6 10M18 7c0 6-6 3-6 10`,
   copy: `${box(9, 9, 12, 12)}M5 15a2 2 0 0 1-2-2V5a2 2 0 0 1 2-2h8a2 2 0 0 1 2 2`,
   database: 'M4 6a8 3 0 1 0 16 0A8 3 0 1 0 4 6v12a8 3 0 0 0 16 0V6M4 12a8 3 0 0 0 16 0',

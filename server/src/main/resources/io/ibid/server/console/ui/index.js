@@ -1,5 +1,7 @@
 export * from './button.js';
 export * from './code.js';
+export * from './code-editor.js';
+export * from './columns.js';
 export * from './dialog.js';
 export * from './field.js';
 export * from './icon.js';

@@ -70,10 +70,10 @@ export function Card({ title, description, actions, flush, class: extra, childre
 }
 
 /** A figure with its name. Several belong in an element of the class `stats`. */
-export function Stat({ label, value, detail }) {
+export function Stat({ label, value, detail, note }) {
   return html`
     <div class="stat">
-      <span class="muted">${label}</span><strong>${value}</strong>${detail && html`<span class="faint">${detail}</span>`}
+      <span class="muted">${label}</span><strong>${value}</strong>${[detail, note].map((line) => line && html`<span class="faint">${line}</span>`)}
     </div>
   `;
 }

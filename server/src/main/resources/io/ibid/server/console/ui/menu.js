@@ -5,14 +5,16 @@ import { Icon } from './icon.js';
 import { moveFocus } from './tabs.js';
 
 /**
- * A button that opens a list of actions. Other properties go to the button.
+ * A button that opens a list of actions. An item with `isChecked` is a checkbox, and leaves the list open. Other properties go to the button.
  *
- * @param {{items: Array<{label: string, icon?: string, danger?: boolean, disabled?: boolean, onSelect: function()}>, align?: 'start'|'end'}} props
+ * @param {object} props
+ * @param {Array<{label: string, icon?: string, danger?: boolean, disabled?: boolean, isChecked?: boolean, onSelect: function()}>} props.items
+ * @param {'start'|'end'} [props.align]
  */
-export function Menu({ items, align = 'start', children, ...button }) {
+export function Menu({ items, align = 'start', upwards, children, ...button }) {
   const [isOpen, setOpen] = useState(false);
   const root = useRef();
-  const entries = () => [...root.current.querySelectorAll('[role=menuitem]:enabled')];
+  const entries = () => [...root.current.querySelectorAll('[role^=menuitem]:enabled')];
   useEffect(() => {
     if (isOpen) entries()[0]?.focus();
   }, [isOpen]);
@@ -29,7 +31,7 @@ export function Menu({ items, align = 'start', children, ...button }) {
     moveFocus(event, entries(), 'ArrowUp', 'ArrowDown');
   }
   function select(item) {
-    close();
+    if (item.isChecked === undefined) close();
     item.onSelect();
   }
   return html`
@@ -37,11 +39,18 @@ export function Menu({ items, align = 'start', children, ...button }) {
       <${Button} aria-haspopup="menu" aria-expanded=${String(isOpen)} onClick=${() => setOpen(!isOpen)} ...${button}>${children}<//>
       ${isOpen &&
       html`
-        <div class="menu ${align}" role="menu" onKeyDown=${onKeyDown} onMouseDown=${(event) => event.preventDefault()}>
+        <div class=${classes('menu', align, upwards && 'upwards')} role="menu" onKeyDown=${onKeyDown} onMouseDown=${(event) => event.preventDefault()}>
           ${items.map(
             (item) => html`
-              <button type="button" role="menuitem" class=${classes(item.danger && 'danger')} disabled=${item.disabled} onClick=${() => select(item)}>
-                <${Icon} name=${item.icon} size=${14} /><span class="truncate">${item.label}</span>
+              <button
+                type="button"
+                role=${item.isChecked === undefined ? 'menuitem' : 'menuitemcheckbox'}
+                aria-checked=${item.isChecked?.toString()}
+                class=${classes(item.danger && 'danger')}
+                disabled=${item.disabled}
+                onClick=${() => select(item)}
+              >
+                <${Icon} name=${item.isChecked ? 'check' : item.icon} size=${14} /><span class="truncate">${item.label}</span>
               </button>
             `,
           )}

@@ -4,8 +4,11 @@
 //   answered   what the device says when it is asked; asked once and on request, because every remote query enters the audit log
 //   reported   the document that the device keeps in __small_peer_info at a server, which remains while it is offline
 //
+// A device samples its disk and its errors only now and then, so these figures carry the time of their sample.
+//
 // A device may write anything into its answers and reports, so their shapes are checked here.
 import { execute } from '../../api.js';
+import { formatAge } from '../../format.js';
 import { useLoad } from '../../hooks.js';
 import { stringify, typeOf } from '../../json.js';
 import { can } from '../../session.js';
@@ -45,36 +48,58 @@ function noneIfDenied(error) {
 /** One query after the other, since a server runs few at a time. */
 async function ask(node, signal) {
   const rows = async (statement) => (await runOn(node, statement, signal)).items.map(asObject);
-  const info = new Map((await rows('SELECT key, value FROM system:system_info')).map(({ key, value }) => [asText(key), value]));
+  const at = Date.now();
+  const sample = await rows('SELECT * FROM system:system_info');
+  const info = new Map(sample.map(({ key, value }) => [asText(key), value]));
   const degradations = await rows(`SELECT * FROM system:sync_degradations LIMIT ${MOST_DEGRADATIONS}`);
   // A device of an earlier release lacks some of these collections.
   const known = new Set((await rows("SELECT name FROM system:all_collections WHERE datasource = 'system'")).map(({ name }) => name));
   const findings = known.has('sync_diagnosis') ? await rows('SELECT * FROM system:sync_diagnosis') : [];
   const access = known.has('peer_access') ? await rows('SELECT * FROM system:peer_access WHERE is_local') : [];
   const undelivered = known.has('undelivered') ? await rows(HELD_BACK).catch(noneIfDenied) : [];
-  return { info, degradations, undelivered, findings, access: access[0], at: Date.now() };
+  const sizes = known.has('collection_sizes') ? await rows('SELECT * FROM system:collection_sizes') : undefined;
+  return { info, sampledAt: asText(sample[0]?.timestamp), sizes, degradations, undelivered, findings, access: access[0], at };
 }
 
-function diskOfAnswer(info) {
-  const counts = [...info].map(([key, count]) => [/^collection_num_docs\[(.*)\]$/s.exec(key)?.[1], count]);
+/** The device's own report is no document of its app. */
+const asCounts = (entries) => entries.filter(([name]) => name !== '__small_peer_info').map(([name, count]) => [asText(name), asNumber(count) ?? 0]);
+
+/** `sampledAt` is empty if the time is unknown, and undefined for counts that are as fresh as the answer. */
+function figuresOfAnswer({ info, sampledAt, sizes }) {
+  const sampledSizes = [...info].map(([key, count]) => [/^collection_num_docs\[(.*)\]$/s.exec(key)?.[1], count]).filter(([name]) => name !== undefined);
   return {
-    used: asNumber(info.get('fs_usage_total')),
-    free: asNumber(info.get('fs_device_available')),
-    capacity: asNumber(info.get('fs_device_total')),
-    folders: FOLDERS.map(([title, key]) => [title, asNumber(info.get(key)) ?? 0]),
-    collections: counts.filter(([name]) => name !== undefined).map(([name, count]) => [name, asNumber(count) ?? 0]),
+    disk: {
+      sampledAt,
+      used: asNumber(info.get('fs_usage_total')),
+      free: asNumber(info.get('fs_device_available')),
+      capacity: asNumber(info.get('fs_device_total')),
+      folders: FOLDERS.map(([title, key]) => [title, asNumber(info.get(key)) ?? 0]),
+    },
+    collections: sizes ? { counts: asCounts(sizes.map(({ _id, documents }) => [_id, documents])) } : { sampledAt, counts: asCounts(sampledSizes) },
+    errors: info.has('recent_errors') ? { sampledAt, rows: asList(info.get('recent_errors')).map(asObject) } : undefined,
   };
 }
 
-function diskOfReport(report) {
+function figuresOfReport(report) {
   const usage = asObject(report.device_disk_usage);
+  const sampledAt = asText(report.sampled_at);
   return {
-    used: asNumber(usage.ditto_total),
-    free: asNumber(usage.device_available),
-    capacity: asNumber(usage.device_total),
-    folders: FOLDERS.map(([title, , name]) => [title, asNumber(usage[name]) ?? 0]),
-    collections: Object.entries(asObject(report.store?.collection_num_docs)).map(([name, count]) => [name, asNumber(count) ?? 0]),
+    disk: {
+      sampledAt,
+      used: asNumber(usage.ditto_total),
+      free: asNumber(usage.device_available),
+      capacity: asNumber(usage.device_total),
+      folders: FOLDERS.map(([title, , name]) => [title, asNumber(usage[name]) ?? 0]),
+    },
+    collections: { sampledAt, counts: asCounts(Object.entries(asObject(report.store?.collection_num_docs))) },
+    errors: { sampledAt, rows: asList(report.recent_errors).map(asObject) },
   };
+}
+
+/** `Sampled 5 minutes ago`; undefined for figures that are as fresh as the page says. */
+export function describeSample(figures) {
+  if (figures?.sampledAt === undefined) return undefined;
+  return figures.sampledAt ? `Sampled ${formatAge(figures.sampledAt)}` : 'Sampled at an unknown time';
 }
 
 /** A field that no source knows is undefined. */
@@ -82,7 +107,6 @@ function combine(node, mesh, observed, answered) {
   const { report } = observed;
   const access = observed.access ?? answered?.access;
   const reportedSubscriptions = report && asList(report.local_subscriptions).map((query) => ({ query }));
-  const errors = answered?.info.get('recent_errors') ?? report?.recent_errors;
   const withObserver = (rows, peerKey) => (rows ?? []).map((row) => ({ ...row, observer: peerKey }));
   // Both ends of a link report what goes wrong between them.
   const isObservedToo = ({ peer, cause }) => peer === mesh.self && observed.findings.some((finding) => finding.cause === cause);
@@ -92,8 +116,7 @@ function combine(node, mesh, observed, answered) {
     expiresAt: access?.expires_at,
     permissions: access?.permissions ?? report?.permissions,
     subscriptions: access ? asList(access.subscriptions).map(asObject) : reportedSubscriptions,
-    disk: answered ? diskOfAnswer(answered.info) : report && diskOfReport(report),
-    errors: errors === undefined ? undefined : asList(errors).map(asObject),
+    ...(answered ? figuresOfAnswer(answered) : report && figuresOfReport(report)),
     findings: [...withObserver(observed.findings, mesh.self), ...withObserver(answered?.findings.filter((row) => !isObservedToo(row)), node.peerKey)],
     undelivered: answered?.undelivered ?? [],
     degradations: [

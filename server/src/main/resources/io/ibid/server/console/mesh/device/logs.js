@@ -16,8 +16,11 @@ const MOST_LINES_SHOWN = 500;
 const LEVELS = ['DEBUG', 'INFO', 'WARNING', 'ERROR'];
 const LEVEL_OPTIONS = ['All levels', 'Info and above', 'Warnings and errors', 'Errors'].map((label, index) => ({ label, value: LEVELS[index] }));
 
+/** A line that a crash has torn has no level, and is not hidden as a detail. */
+const levelOf = ({ level }) => (LEVELS.includes(level) ? level : level === undefined ? 'INFO' : 'DEBUG');
+
 function LogLine({ line }) {
-  const level = LEVELS.includes(line.level) ? line.level : 'DEBUG';
+  const level = levelOf(line);
   return html`
     <li class="log-line ${level.toLowerCase()}">
       <span class="faint">${line.time && formatTime(asText(line.time))}</span><span class="log-level">${asText(line.level)}</span>
@@ -29,12 +32,14 @@ function LogLine({ line }) {
 /** The newest line comes first. */
 function LogLines({ lines, children }) {
   const [search, setSearch] = useState('');
-  const [level, setLevel] = useState(LEVELS[0]);
+  const [level, setLevel] = useState('INFO');
   const [count, shown] = useMemo(() => {
-    const isSevereEnough = (line) => Math.max(0, LEVELS.indexOf(line.level)) >= LEVELS.indexOf(level);
+    const isSevereEnough = (line) => LEVELS.indexOf(levelOf(line)) >= LEVELS.indexOf(level);
     const found = lines.filter((line) => isSevereEnough(line) && asText(line.message).toLowerCase().includes(search.toLowerCase()));
     return [found.length, found.slice(-MOST_LINES_SHOWN).reverse()];
   }, [lines, search, level]);
+  const showAll = level !== LEVELS[0] && html`<${Button} onClick=${() => setLevel(LEVELS[0])}>Show all levels<//>`;
+  const none = html`<${Empty} icon="search" title=${showAll ? 'No lines at this level' : 'No lines'} action=${showAll} />`;
   return html`
     <div class="toolbar">
       <${SearchField} label="Search the log" value=${search} onChange=${setSearch} />
@@ -42,7 +47,7 @@ function LogLines({ lines, children }) {
       <span class="muted grow nowrap">${count > MOST_LINES_SHOWN && `The latest ${MOST_LINES_SHOWN} of `}${plural(count, 'line')}</span>
       ${children}
     </div>
-    ${count > 0 ? html`<ol class="log mono" aria-label="Log lines" tabindex="0">${shown.map((line) => html`<${LogLine} line=${line} />`)}</ol>` : html`<${Empty} icon="search" title="No lines" />`}
+    ${count > 0 ? html`<ol class="log mono" aria-label="Log lines" tabindex="0">${shown.map((line) => html`<${LogLine} line=${line} />`)}</ol>` : none}
   `;
 }
 

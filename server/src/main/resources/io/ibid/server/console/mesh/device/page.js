@@ -3,6 +3,7 @@ import { html } from '../../html.js';
 import { href, setParams } from '../../router.js';
 import { Button, Empty, Loaded, Notice, Page, Tabs } from '../../ui/index.js';
 import { StatusBadge } from '../labels.js';
+import { DeviceActions } from './actions.js';
 import { asText, useFacts } from './facts.js';
 import { Logs } from './logs.js';
 import { RemoteQuery } from './query.js';
@@ -25,7 +26,10 @@ function describeSource(node, facts) {
 
 function Device({ mesh, node, tab }) {
   const { facts, answer } = useFacts(mesh, node);
-  const actions = html`${answer && node.status !== 'self' && html`<${Button} icon="refresh" onClick=${answer.reload}>Ask again<//>`}${BACK}`;
+  const actions = html`
+    ${answer && node.status !== 'self' && html`<${Button} icon="refresh" onClick=${answer.reload}>Ask again<//>`}
+    ${facts.data && html`<${DeviceActions} node=${node} report=${facts.data.report} />`}${BACK}
+  `;
   const description = html`<span class="row"><${StatusBadge} node=${node} />${describeSource(node, facts.data)}</span>`;
   function content(data) {
     if (tab === 'logs') return html`<${Logs} node=${node} report=${data.report} reload=${facts.reload} />`;

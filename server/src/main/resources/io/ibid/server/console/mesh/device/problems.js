@@ -3,7 +3,7 @@ import { formatTime, plural } from '../../format.js';
 import { html } from '../../html.js';
 import { Card, Icon, JsonValue, Notice, Properties, Table } from '../../ui/index.js';
 import { DeviceLink } from '../labels.js';
-import { asText } from './facts.js';
+import { asText, describeSample } from './facts.js';
 
 /** The counters of a row of system:sync_peers, with what each one means. */
 const COUNTERS = [
@@ -83,6 +83,6 @@ export function Errors({ node, errors }) {
     { title: 'Message', cell: (error) => asText(error.message) },
   ];
   const empty = html`<div class="card-body">${errors ? html`<${AllClear}>No recent errors.<//>` : html`<${Unknown} />`}</div>`;
-  const rows = [...ofConnection, ...(errors ?? []).toReversed()];
-  return html`<${Card} title="Errors" flush><${Table} label="Errors" columns=${columns} rows=${rows} empty=${empty} /><//>`;
+  const rows = [...ofConnection, ...(errors?.rows ?? []).toReversed()];
+  return html`<${Card} title="Errors" description=${describeSample(errors)} flush><${Table} label="Errors" columns=${columns} rows=${rows} empty=${empty} /><//>`;
 }

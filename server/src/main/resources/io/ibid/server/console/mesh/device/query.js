@@ -9,11 +9,13 @@ import { runOn, whyUnreachable } from './remote.js';
 
 const FIRST_STATEMENT = 'SELECT * FROM system:collections';
 
-function Result({ items, warnings, elapsedMs }) {
+function Result({ items, warnings, projection, elapsedMs }) {
   return html`
     ${asList(warnings).map((warning) => html`<${Notice} tone="warning">${asText(warning?.description)}<//>`)}
     <${Card} title="Result" description="${plural(items.length, 'row')} in ${formatDuration(elapsedMs)}" flush>
-      <div class="device-result">${items.length > 0 ? html`<${ResultRows} rows=${items.map(asObject)} />` : html`<${Empty} icon="table" title="No rows" />`}</div>
+      <div class="device-result">
+        ${items.length > 0 ? html`<${ResultRows} rows=${items.map(asObject)} projection=${projection} />` : html`<${Empty} icon="table" title="No rows" />`}
+      </div>
     <//>
   `;
 }
@@ -30,10 +32,11 @@ export function RemoteQuery({ node }) {
   const result = useLoad(
     async (signal) => {
       if (!submitted) return null;
+      const { verb, projection } = new Statement(submitted.statement);
       // A remote peer rejects a write, but the process that serves the console would run it without a question.
-      if (new Statement(submitted.statement).verb !== 'SELECT') throw new Error('Only a SELECT can run here. The Query view writes.');
+      if (verb !== 'SELECT') throw new Error('Only a SELECT can run here. The Query view writes.');
       const startedMs = performance.now();
-      return { ...(await runOn(node, submitted.statement, signal)), elapsedMs: performance.now() - startedMs };
+      return { ...(await runOn(node, submitted.statement, signal)), projection, elapsedMs: performance.now() - startedMs };
     },
     [submitted],
   );

@@ -4,15 +4,15 @@ import { html } from '../../html.js';
 import { Card, JsonTree, JsonValue, Properties, Stat } from '../../ui/index.js';
 import { describeLag } from '../labels.js';
 import { LinkTable } from '../list.js';
-import { asList, asObject, asText } from './facts.js';
+import { asList, asObject, asText, describeSample } from './facts.js';
 import { Errors, Findings, NotSyncing, Unknown } from './problems.js';
 
 const bytes = (count) => (count === undefined ? '–' : formatBytes(count));
 const hasFields = (value) => Object.keys(asObject(value)).length > 0;
 
-function Figures({ node, links, disk }) {
+function Figures({ node, links, facts: { disk, collections } }) {
   const { sync } = node;
-  const documents = disk?.collections.reduce((sum, [, count]) => sum + count, 0);
+  const documents = collections?.counts.reduce((sum, [, count]) => sum + count, 0);
   const live = links.filter((link) => link.state === 'up').length;
   return html`
     <div class="stats">
@@ -20,8 +20,13 @@ function Figures({ node, links, disk }) {
         ? html`<${Stat} label="Lag" value=${describeLag(sync.lag) ?? 'Up to date'} detail="has commit ${formatCount(sync.last_commit_acked)}" />`
         : html`<${Stat} label="Links" value=${formatCount(live)} detail=${node.hops > 1 && `${node.hops} hops from here`} />`}
       ${sync && html`<${Stat} label="Sent to it" value=${bytes(sync.sent)} detail="${bytes(sync.received)} received" />`}
-      <${Stat} label="Documents" value=${disk ? formatCount(documents) : '–'} detail=${disk && `in ${plural(disk.collections.length, 'collection')}`} />
-      <${Stat} label="On disk" value=${bytes(disk?.used)} detail=${disk?.free !== undefined && `${bytes(disk.free)} free`} />
+      <${Stat}
+        label="Documents"
+        value=${collections ? formatCount(documents) : '–'}
+        detail=${collections && `in ${plural(collections.counts.length, 'collection')}`}
+        note=${describeSample(collections)}
+      />
+      <${Stat} label="On disk" value=${bytes(disk?.used)} detail=${disk?.free !== undefined && `${bytes(disk.free)} free`} note=${describeSample(disk)} />
     </div>
   `;
 }
@@ -60,8 +65,13 @@ function Permissions({ node, facts: { permissions, expiresAt } }) {
 function Disk({ disk }) {
   if (!disk) return html`<${Unknown} />`;
   const sizes = disk.folders.map(([title, size]) => [title, bytes(size)]);
-  const counts = disk.collections.map(([name, count]) => [html`<code>${name}</code>`, plural(count, 'document')]);
-  return html`<${Properties} entries=${[...sizes, ['Free', `${bytes(disk.free)} of ${bytes(disk.capacity)}`], ...counts]} />`;
+  return html`<${Properties} entries=${[...sizes, ['Free', `${bytes(disk.free)} of ${bytes(disk.capacity)}`]]} />`;
+}
+
+function Collections({ collections }) {
+  if (!collections) return html`<${Unknown} />`;
+  if (collections.counts.length === 0) return html`<p class="muted">None.</p>`;
+  return html`<${Properties} entries=${collections.counts.map(([name, count]) => [html`<code>${name}</code>`, plural(count, 'document')])} />`;
 }
 
 function Identity({ node, report }) {
@@ -82,7 +92,7 @@ function Identity({ node, report }) {
 export function Summary({ mesh, node, facts }) {
   const links = mesh.links.filter(({ from, to }) => from === node.peerKey || to === node.peerKey);
   return html`
-    <${Figures} node=${node} links=${links} disk=${facts.disk} />
+    <${Figures} node=${node} links=${links} facts=${facts} />
     <div class="device-grid">
       <${Findings} mesh=${mesh} node=${node} facts=${facts} />
       <${NotSyncing} mesh=${mesh} node=${node} degradations=${facts.degradations} undelivered=${facts.undelivered} />
@@ -90,9 +100,10 @@ export function Summary({ mesh, node, facts }) {
     <div class="device-grid">
       <${Card} title="Subscriptions"><${Subscriptions} node=${node} subscriptions=${facts.subscriptions} /><//>
       <${Card} title="Permissions"><${Permissions} node=${node} facts=${facts} /><//>
-      <${Card} title="Disk"><${Disk} disk=${facts.disk} /><//>
-      <${Card} title="Identity"><${Identity} node=${node} report=${facts.report} /><//>
+      <${Card} title="Collections" description=${describeSample(facts.collections)}><${Collections} collections=${facts.collections} /><//>
+      <${Card} title="Disk" description=${describeSample(facts.disk)}><${Disk} disk=${facts.disk} /><//>
     </div>
+    <${Card} title="Identity"><${Identity} node=${node} report=${facts.report} /><//>
     <${Errors} node=${node} errors=${facts.errors} />
     <${Card} title="Links" flush><${LinkTable} mesh=${mesh} links=${links} /><//>
   `;
