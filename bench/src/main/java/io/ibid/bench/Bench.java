@@ -27,6 +27,12 @@ public final class Bench {
     /** Fewer rounds make no median. */
     public static final int ROUNDS_MIN = Settings.ROUNDS_MIN;
 
+    /** Enough where ours runs in the measuring JVM, because {@link Rounds} then waits for its compilers. */
+    private static final Duration SHORT_WARM_UP = Duration.ofSeconds(4);
+
+    /** For rounds that start and load whole processes. */
+    private static final int FEW_ROUNDS = 3;
+
     private Bench() {}
 
     /**
@@ -85,6 +91,53 @@ public final class Bench {
                 .toList();
     }
 
+    /**
+     * The run behind docs/performance.md. It must take less than a quarter of an hour on two cores.
+     *
+     * @param divisor of the large sizes, for tests
+     */
+    static List<Step> stepsOfPage(int divisor) {
+        List<Benchmark> cold = ColdBenchmarks.all(divisor);
+        List<String> queries = List.of(
+                "query/by-id",
+                "query/index-equality-1pct",
+                "query/index-range-order-limit20",
+                "query/scan-filter-2-nested",
+                "query/group-3-aggregates",
+                "query/join-1000-by-index");
+        List<String> beyondCache = List.of("query/by-id", "query/scan-filter-2-nested", "query/join-1000-by-index");
+        return List.of(
+                Step.unwarmed(find(cold, "cold/open"), Settings.ROUNDS_MIN),
+                Step.unwarmed(find(cold, "cold/first-10k"), Settings.ROUNDS_MIN),
+                Step.unwarmed(find(cold, "cold/first-100k"), FEW_ROUNDS),
+                Step.unwarmed(find(cold, "cold/update"), FEW_ROUNDS),
+                Step.warmed(find("store/insert-100"), SHORT_WARM_UP),
+                Step.warmed(find("store/insert-1"), SHORT_WARM_UP),
+                Step.warmed(find("store/update-8threads"), SHORT_WARM_UP),
+                Step.warmed(QueryBenchmarks.together(100_000 / divisor, queries), SHORT_WARM_UP),
+                Step.warmed(QueryBenchmarks.beyondCache(100_000 / divisor, beyondCache), SHORT_WARM_UP),
+                Step.warmed(find("sync/first-10k"), Settings.WARM_UP),
+                Step.warmed(find("sync/update-latency"), SHORT_WARM_UP),
+                Step.unwarmed(find("sync/update-bytes"), 1),
+                Step.unwarmed(find("sync/hundred-changes"), 1),
+                Step.unwarmed(find("links/transfers"), 1),
+                Step.warmed(find("server/reads"), Settings.WARM_UP),
+                Step.warmed(find("server/writes"), Settings.WARM_UP),
+                Step.unwarmed(ServerBenchmarks.idleDevices("server/idle-1000", 1_000 / divisor), 1),
+                new Step(find("cluster/failover"), FEW_ROUNDS, Settings.WARM_UP));
+    }
+
+    private static Benchmark find(String name) {
+        return find(all(), name);
+    }
+
+    private static Benchmark find(List<Benchmark> benchmarks, String name) {
+        return benchmarks.stream()
+                .filter(benchmark -> benchmark.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
     public static void main(String[] arguments) throws IOException, InterruptedException {
         List<String> names = new ArrayList<>(List.of(arguments));
         boolean json = names.remove("--json");
@@ -121,7 +174,7 @@ public final class Bench {
             return 2;
         }
         List<Step> steps = page != null
-                ? Step.ofPage(1)
+                ? stepsOfPage(1)
                 : named(options.names()).stream()
                         .map(row -> new Step(row, options.rounds(), Settings.WARM_UP))
                         .toList();

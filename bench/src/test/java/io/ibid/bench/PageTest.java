@@ -101,7 +101,7 @@ final class PageTest {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void the_run_of_the_page_fills_every_cell() throws IOException, InterruptedException {
         Path page = Files.copy(Path.of("../docs/performance.md"), folder.resolve("page.md"));
-        List<Step> smallest = Step.ofPage(50).stream()
+        List<Step> smallest = Bench.stepsOfPage(50).stream()
                 .map(step -> Step.unwarmed(step.benchmark(), 1))
                 .toList();
 
