@@ -3,12 +3,11 @@ package io.ibid;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.example.TwoPeers;
-import io.ibid.testkit.Wait;
+import io.ibid.testkit.Command;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,29 +30,9 @@ class ExampleTest {
     @Test
     @Tag("slow")
     void the_example_prints_what_arrives_at_the_other_peer() throws Exception {
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        Path output = directory.resolve("output.txt");
-        Process process = new ProcessBuilder(
-                        java,
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-Dport=" + freePort(),
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        TwoPeers.class.getName())
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
-                    .as("the example ends by itself")
-                    .isTrue();
-            assertThat(Files.readString(output))
-                    .contains("The phone has {\"_id\":\"c1\",\"color\":\"blue\",\"engine\":{\"kw\":90}}");
-            assertThat(process.exitValue()).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
+        String output = Command.java(TwoPeers.class, "-Dport=" + freePort()).in(directory).output();
+
+assertThat(output).contains("The phone has {\"_id\":\"c1\",\"color\":\"blue\",\"engine\":{\"kw\":90}}");
     }
 
     private static int freePort() throws IOException {

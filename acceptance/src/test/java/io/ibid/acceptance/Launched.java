@@ -1,5 +1,6 @@
 package io.ibid.acceptance;
 
+import io.ibid.testkit.Command;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,8 +82,7 @@ public final class Launched {
         command.addAll(List.of("-cp", CLASS_PATH, "io.ibid.cli.Main", "serve"));
         command.addAll(List.of("--data", ARCHIVE.resolveSibling("archived").toString()));
         command.addAll(List.of("--http", "127.0.0.1:0", "--peer", "127.0.0.1:0"));
-        Process server = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+        Process server = Command.of(command).errorsTo(ProcessBuilder.Redirect.DISCARD)
                 .start();
         server.inputReader().readLine();
         server.destroy();

@@ -6,6 +6,7 @@ import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
@@ -42,27 +43,11 @@ class TaskServerTest {
 
     @BeforeEach
     void serve() throws Exception {
-        server = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:TieredStopAtLevel=1",
-                        "-XX:+UseSerialGC",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        "io.ibid.cli.Main",
-                        "serve",
-                        "--data",
-                        folder.resolve("server").toString(),
-                        "--http",
-                        "127.0.0.1:0",
-                        "--peer",
-                        "127.0.0.1:0",
-                        "--api-key",
-                        KEY,
-                        "--dev-token",
-                        TOKEN)
-                .redirectError(folder.resolve("server.err").toFile())
+        server = Command.java("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
+.arguments("-cp", System.getProperty("java.class.path"), "io.ibid.cli.Main", "serve")
+.arguments("--data", folder.resolve("server"), "--http", "127.0.0.1:0", "--peer", "127.0.0.1:0")
+.arguments("--api-key", KEY, "--dev-token", TOKEN)
+.errorsTo(folder.resolve("server.err"))
                 .start();
         String ready =
                 new BufferedReader(new InputStreamReader(server.getInputStream(), StandardCharsets.UTF_8)).readLine();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
-import java.nio.charset.StandardCharsets;
+import io.ibid.testkit.Command;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -23,17 +23,8 @@ class InertSettingsAcceptanceTest {
 
     @Test
     void each_setting_without_effect_warns_once_and_stands_in_the_table() throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        InertSettingsAcceptanceTest.class.getName(),
-                        directory.toString())
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
+        String said = Command.java(InertSettingsAcceptanceTest.class).arguments(directory).output();
+
         assertThat(found("The setting (\\S+) has no effect", said)).containsExactlyInAnyOrderElementsOf(documented());
         assertThat(found("(Peers are not authenticated)", said)).hasSize(1);
     }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -90,21 +90,8 @@ class LeakAcceptanceTest {
     @Test
     @Tag("long")
     void a_thousand_instances_leave_no_thread_no_open_file_and_no_memory() throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xms96m",
-                        "-Xmx96m",
-                        "-XX:+AlwaysPreTouch",
-                        "-XX:TieredStopAtLevel=1",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LeakAcceptanceTest.class.getName(),
-                        directory.toString())
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
+        String said = Command.java(LeakAcceptanceTest.class, "-Xms96m", "-Xmx96m", "-XX:+AlwaysPreTouch", "-XX:TieredStopAtLevel=1").arguments(directory).output();
+
         List<String> lines =
                 said.lines().filter(line -> line.startsWith("resident ")).toList();
         long after100 = Long.parseLong(lines.getFirst().substring(9));

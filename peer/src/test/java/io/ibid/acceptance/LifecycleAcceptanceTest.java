@@ -10,8 +10,8 @@ import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoStoreObserver;
 import io.ibid.DittoSyncSubscription;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
@@ -172,18 +172,8 @@ class LifecycleAcceptanceTest extends OneInstance {
     @Test
     @Tag("slow")
     void without_a_directory_of_its_own_a_database_lies_below_the_root_by_its_id() throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-Duser.home=" + directory,
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        LifecycleAcceptanceTest.class.getName())
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(said).isZero();
+        String said = Command.java(LifecycleAcceptanceTest.class, "-Duser.home=" + directory).in(directory).output();
+
         assertThat(said.lines())
                 .contains(
                         "by default ditto-f3b5f1a2-7c1d-4a54-9f0e-1f0a5b1c2d3e",

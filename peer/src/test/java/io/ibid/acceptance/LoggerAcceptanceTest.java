@@ -11,6 +11,7 @@ import io.ibid.DittoLog;
 import io.ibid.DittoLogLevel;
 import io.ibid.DittoLogger;
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.File;
 import java.io.IOException;
@@ -147,16 +148,10 @@ class LoggerAcceptanceTest extends OneInstance {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !entry.contains("logback") && !entry.contains("slf4j-jdk-platform-logging"))
                 .collect(Collectors.joining(File.pathSeparator));
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        classPath,
-                        LoggerAcceptanceTest.class.getName(),
-                        directory.resolve("other").toString())
-                .start();
-        String errors = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(errors).isZero();
+        Path stderr = directory.resolve("stderr");
+Command.java("-cp", classPath).arguments(LoggerAcceptanceTest.class.getName(), directory.resolve("other")).errorsTo(stderr).output();
+String errors = Files.readString(stderr);
+
         assertThat(errors)
                 .contains("WARNING app: paper is low")
                 .doesNotContain("SLF4J")

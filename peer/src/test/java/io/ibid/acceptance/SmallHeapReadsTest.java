@@ -2,7 +2,7 @@ package io.ibid.acceptance;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.charset.StandardCharsets;
+import io.ibid.testkit.Command;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -31,21 +31,6 @@ class SmallHeapReadsTest {
     }
 
     private String run(String scenario) throws Exception {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "-XX:+UseG1GC",
-                        "-XX:+ExitOnOutOfMemoryError",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        SmallHeapReads.class.getName(),
-                        scenario,
-                        directory.toString())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isZero();
-        return output;
+        return Command.java(SmallHeapReads.class, "-Xmx64m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError").arguments(scenario, directory).output();
     }
 }

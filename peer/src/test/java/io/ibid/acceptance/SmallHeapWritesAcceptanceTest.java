@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.Ditto;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoTransaction;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -73,19 +73,8 @@ class SmallHeapWritesAcceptanceTest {
     }
 
     private void assertExits(Scenario scenario, int status) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx64m",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        SmallHeapWritesAcceptanceTest.class.getName(),
-                        directory.toString(),
-                        scenario.name())
-                .redirectErrorStream(true)
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(output).isEqualTo(status);
+        Command.Result result = Command.java(SmallHeapWritesAcceptanceTest.class, "-Xmx64m").arguments(directory, scenario.name()).run();
+assertThat(result.code()).as(result.output()).isEqualTo(status);
     }
 
     /** The other process. */

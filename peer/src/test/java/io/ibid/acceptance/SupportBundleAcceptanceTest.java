@@ -10,6 +10,7 @@ import io.ibid.DittoAttachmentToken;
 import io.ibid.DittoQueryResultItem;
 import io.ibid.DittoTransaction;
 import io.ibid.core.value.Json;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
@@ -82,11 +83,7 @@ class SupportBundleAcceptanceTest extends OneInstance {
             bundle.copyToPath(archive.toString());
         }
         Path files = Files.createDirectory(directory.resolve("unpacked"));
-        Process tar = new ProcessBuilder("tar", "-xf", archive.toString(), "-C", files.toString())
-                .redirectErrorStream(true)
-                .start();
-        assertThat(new String(tar.getInputStream().readAllBytes(), UTF_8)).isEmpty();
-        assertThat(tar.waitFor()).isZero();
+        assertThat(Command.of("tar", "-xf", archive, "-C", files).output()).isEmpty();
         return files;
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -60,17 +61,7 @@ class TogetherAcceptanceTest {
         Peers.connect(here);
         here.sync.start();
         Peers.insert(here, "orders", Map.of("_id", "question"));
-        Process there = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        TogetherAcceptanceTest.class.getName(),
-                        directory.resolve("there").toString(),
-                        String.valueOf(
-                                here.getTransportConfig().getListen().getTcp().getPort()))
-                .redirectErrorStream(true)
-                .redirectOutput(directory.resolve("said").toFile())
+        Process there = Command.java(TogetherAcceptanceTest.class).arguments(directory.resolve("there"), here.getTransportConfig().getListen().getTcp().getPort()).outputTo(directory.resolve("said"))
                 .start();
         try {
             Wait.until(() -> Peers.count(here, "orders") == 2);

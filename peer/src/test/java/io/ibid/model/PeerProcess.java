@@ -7,11 +7,9 @@ import java.io.ObjectInputStream;
 import java.io.ObjectOutputStream;
 import java.io.Serializable;
 import java.io.UncheckedIOException;
-import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,19 +40,13 @@ final class PeerProcess implements AutoCloseable {
     }
 
     void launch() {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(flag -> flag.startsWith("--")) // permissions for native code, which differ between JDKs
-                .forEach(command::add);
-        command.addAll(List.of("-ea", "-Xmx" + heapMib + "m", "-XX:+ExitOnOutOfMemoryError"));
-        command.addAll(List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+DisplayVMOutputToStderr"));
-        command.addAll(List.of("-XX:+HeapDumpOnOutOfMemoryError", "-XX:HeapDumpPath=" + folder + ".hprof"));
-        command.add("-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile"));
-        command.addAll(List.of("-cp", classPath(), App.class.getName()));
+        var command = io.ibid.testkit.Command.java("-ea", "-Xmx" + heapMib + "m", "-XX:+ExitOnOutOfMemoryError")
+.arguments("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+DisplayVMOutputToStderr")
+.arguments("-XX:+HeapDumpOnOutOfMemoryError", "-XX:HeapDumpPath=" + folder + ".hprof")
+.arguments("-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile"))
+.arguments("-cp", classPath(), App.class.getName());
         try {
-            process = new ProcessBuilder(command)
-                    .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
+            process = command.errorsTo(ProcessBuilder.Redirect.appendTo(log.toFile()))
                     .start();
             requests = new ObjectOutputStream(process.getOutputStream());
             answers = new ObjectInputStream(process.getInputStream());

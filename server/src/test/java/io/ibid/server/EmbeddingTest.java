@@ -2,10 +2,9 @@ package io.ibid.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Command;
 import java.io.ObjectInputFilter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,23 +27,9 @@ final class EmbeddingTest {
     }
 
     private List<String> runApplication(String... options) throws Exception {
-        List<String> command = new ArrayList<>(List.of(options));
-        command.addFirst(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
-        command.addAll(
-                List.of(Application.class.getName(), folder.resolve("server").toString()));
-        Path output = folder.resolve("output");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertThat(process.waitFor()).as("%s", Files.readString(output)).isZero();
-        } finally {
-            process.destroyForcibly();
-        }
-        return Files.readAllLines(output);
-    }
+// Not Command.java: the options are all that the application may need.
+return Command.of(Command.JDK.resolve("bin/java")).arguments((Object[]) options).arguments("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")).arguments(Application.class.getName(), folder.resolve("server")).output().lines().toList();
+}
 
     static final class Application {
         private Application() {}

@@ -2,15 +2,13 @@ package io.ibid.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
-import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -50,11 +48,6 @@ final class HttpDocumentTest {
     }
 
     private static String run(String command) throws IOException, InterruptedException {
-        ProcessBuilder builder = new ProcessBuilder("sh", "-c", command).redirectErrorStream(true);
-        builder.environment().put("KEY", RealServer.KEY);
-        Process process = builder.start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
-        return output;
-    }
+return Command.shell(command).with("KEY", RealServer.KEY).run().output();
+}
 }

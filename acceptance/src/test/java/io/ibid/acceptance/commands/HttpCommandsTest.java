@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.cli.Main;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Command;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -221,9 +222,8 @@ class HttpCommandsTest {
     void export_writes_into_a_pipe() throws Exception {
         server.body = FakeServer.envelope("select", "{\"_id\":\"1\"}", "");
         Path pipe = folder.resolve("pipe");
-        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
-                .isZero();
-        Process reader = new ProcessBuilder("cat", pipe.toString()).start();
+        Command.of("mkfifo", pipe).output();
+        Process reader = Command.of("cat", pipe).start();
         try {
             assertThat(run("export", pipe.toString(), "--collection", "cars", "--force"))
                     .isZero();

@@ -10,11 +10,11 @@ import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.server.tls.CertificateFiles;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -42,15 +42,8 @@ class HttpsTest {
     }
 
     private String sh(String command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder("sh", "-c", command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .start();
-        process.getOutputStream().close();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor()).as(command + "\n" + output).isZero();
-        return output;
-    }
+return Command.shell(command).in(folder).output();
+}
 
     /** Writes {@code key.pem}, and {@code chain.pem} with a certificate for localhost and the intermediate one. */
     private void issue(String name, String writeKey) throws Exception {

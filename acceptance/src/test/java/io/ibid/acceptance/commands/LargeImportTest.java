@@ -3,9 +3,9 @@ package io.ibid.acceptance.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
+import io.ibid.testkit.Command;
 import java.io.IOException;
 import java.io.Writer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,9 +21,8 @@ class LargeImportTest {
     @TempDir
     private Path folder;
 
-    private record Ended(int code, String output) {}
 
-    private Ended importFile(Path file) throws IOException, InterruptedException {
+    private Command.Result importFile(Path file) throws IOException, InterruptedException {
         List<String> command = Launched.ibid("-Xmx" + HEAP_MB + "m", "-Dibid.progress=true");
         command.addAll(List.of(
                 "import",
@@ -32,9 +31,7 @@ class LargeImportTest {
                 "c",
                 "--data",
                 folder.resolve("data").toString()));
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return new Ended(process.waitFor(), output);
+        return Command.of(command).run();
     }
 
     private Path write(String start, int records, int padding) throws IOException {
@@ -52,14 +49,14 @@ class LargeImportTest {
     @Test
     @Tag("long")
     void a_file_larger_than_the_heap_is_imported_with_a_progress_bar() throws Exception {
-        Ended ended = importFile(write("{\"items\":[", 4 * HEAP_MB * 1_000, 1_000));
+        Command.Result ended = importFile(write("{\"items\":[", 4 * HEAP_MB * 1_000, 1_000));
         assertThat(ended.output()).contains("checking [", "importing [", "imported 192,000 documents into c");
         assertThat(ended.code()).isZero();
     }
 
     @Test
     void one_huge_object_is_refused_by_its_line() throws Exception {
-        Ended ended = importFile(write("\n{\"_id\":1,\"list\":[", 600_000, 0));
+        Command.Result ended = importFile(write("\n{\"_id\":1,\"list\":[", 600_000, 0));
         assertThat(ended.output())
                 .contains("large.json, line 2: ", "the limit of a document")
                 .doesNotContain("OutOfMemory");

@@ -2,19 +2,16 @@ package io.ibid.acceptance.commands;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.testkit.Wait;
+import io.ibid.testkit.Command;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,22 +29,9 @@ class LauncherTest {
     /** Without HOME, as services are started, and with further variables. */
     private Ended run(Map<String, String> environment, Path launcher, String... arguments)
             throws IOException, InterruptedException {
-        Path out = folder.resolve("out");
         Path err = folder.resolve("err");
-        List<String> command = new ArrayList<>(List.of("bash", "--norc", launcher.toString()));
-        command.addAll(List.of(arguments));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile());
-        builder.environment().remove("HOME");
-        builder.environment().putAll(environment);
-        Process process = builder.start();
-        assertThat(process.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
-        return new Ended(
-                process.exitValue(),
-                Files.readString(out, StandardCharsets.UTF_8),
-                Files.readString(err, StandardCharsets.UTF_8));
+Command.Result result = Command.of("bash", "--norc", launcher).arguments((Object[]) arguments).in(folder).without("HOME").with(environment).errorsTo(err).run();
+return new Ended(result.code(), result.output(), Files.readString(err));
     }
 
     private static Path launcher() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.ibid.acceptance.Launched;
+import io.ibid.testkit.Command;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +30,7 @@ class OutputProcessTest {
         command.addAll(
                 List.of("dql", "SELECT 1", "--data", folder.resolve("data").toString()));
         int code =
-                new ProcessBuilder(command).redirectError(err.toFile()).start().waitFor();
+                Command.of(command).errorsTo(err).start().waitFor();
         return new Ended(code, Files.readString(err));
     }
 

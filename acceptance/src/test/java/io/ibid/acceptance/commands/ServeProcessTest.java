@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
 import io.ibid.cli.Main;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -44,8 +45,7 @@ class ServeProcessTest {
     private Process start(String... arguments) throws IOException {
         List<String> command = Launched.ibid("-Xmx256m", "-XX:+UseSerialGC");
         command.addAll(List.of(arguments));
-        Process process = new ProcessBuilder(command)
-                .redirectError(folder.resolve("err").toFile())
+        Process process = Command.of(command).errorsTo(folder.resolve("err"))
                 .start();
         started.add(process);
         return process;

@@ -6,6 +6,7 @@ import io.ibid.acceptance.Launched;
 import io.ibid.cli.Main;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Command;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -51,10 +52,7 @@ class ServiceProcessTest {
                 """);
         List<String> command = Launched.ibid("-Xmx256m", "-XX:+UseSerialGC");
         command.addAll(List.of("serve", "--config", config.toString()));
-        ProcessBuilder builder =
-                new ProcessBuilder(command).redirectError(folder.resolve("log").toFile());
-        builder.environment().put("IBID_LOG_FORMAT", "json");
-        Process server = builder.start();
+        Process server = Command.of(command).with("IBID_LOG_FORMAT", "json").errorsTo(folder.resolve("log")).start();
         try {
             String url = String.valueOf(server.inputReader().readLine()).replaceFirst("ready http=(\\S+) .*", "$1");
             assertThat(run(url, "dql", "SHOW tombstone_ttl_hours")).contains("99");

@@ -3,14 +3,11 @@ package io.ibid.acceptance.commands;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
-import io.ibid.testkit.Wait;
+import io.ibid.testkit.Command;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,20 +24,9 @@ class ShellProcessTest {
         List<String> command = Launched.ibid("-Xmx64m", "-XX:+UseSerialGC");
         command.addAll(List.of("shell", "--data", folder.resolve("data").toString()));
         command.addAll(List.of(options));
-        Path out = folder.resolve("out");
         Path err = folder.resolve("err");
-        Process process = new ProcessBuilder(command)
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile())
-                .start();
-        try (OutputStream in = process.getOutputStream()) {
-            in.write(input.getBytes(StandardCharsets.UTF_8));
-        }
-        if (!process.waitFor(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            throw new AssertionError("the shell does not end; it said " + Files.readString(err));
-        }
-        return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
+Command.Result result = Command.of(command).reading(input).errorsTo(err).run();
+return new Ended(result.code(), result.output(), Files.readString(err));
     }
 
     @Test

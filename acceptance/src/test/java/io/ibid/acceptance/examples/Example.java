@@ -2,6 +2,7 @@ package io.ibid.acceptance.examples;
 
 import io.ibid.acceptance.Launched;
 import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -11,8 +12,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /** An example that runs between pipes, as the launcher starts it. */
@@ -22,13 +21,6 @@ final class Example implements AutoCloseable {
     static final Map<String, String> ENVIRONMENT =
             Map.of("CLASSPATH", Launched.CLASS_PATH, InterfaceFilter.VARIABLE, "loopback");
 
-    /** Ended with this JVM, however a run is interrupted. */
-    private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();
-
-    static {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> STARTED.forEach(Process::destroyForcibly), "end-the-examples"));
-    }
 
     private final Process process;
     private final OutputStream in;
@@ -58,13 +50,7 @@ final class Example implements AutoCloseable {
 
     static Example start(List<String> command, Path folder) throws IOException {
         Path out = Files.createTempFile(folder, "example-", ".out");
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(out.toFile());
-        builder.environment().putAll(ENVIRONMENT);
-        Process process = builder.start();
-        STARTED.add(process);
+        Process process = Command.of(command).in(folder).with(ENVIRONMENT).outputTo(out).start();
         return new Example(process, out);
     }
 

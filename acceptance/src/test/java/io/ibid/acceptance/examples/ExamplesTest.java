@@ -3,6 +3,7 @@ package io.ibid.acceptance.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -127,10 +128,7 @@ class ExamplesTest {
 
     @Test
     void the_logbook_crosses_named_pipes_and_catches_up_after_a_kill() throws Exception {
-        Process pipes = new ProcessBuilder(Programs.require("mkfifo").toString(), "left", "right")
-                .directory(folder.toFile())
-                .start();
-        assertThat(pipes.waitFor()).isZero();
+        Command.of(Programs.require("mkfifo"), "left", "right").in(folder).output();
         Files.writeString(folder.resolve("logbook.key"), SharedKey.generatePem());
         List<String> commands = Files.readAllLines(EXAMPLES.resolve("serial/README.md")).stream()
                 .filter(line -> line.startsWith("./ibid example serial ") && !line.contains("/dev/"))

@@ -1,8 +1,8 @@
 package io.ibid.acceptance.examples;
 
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,21 +71,12 @@ final class Tmux implements AutoCloseable {
 
     private String run(List<String> arguments, Map<String, String> environment)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of("tmux", "-S", socket(), "-f", "/dev/null"));
-        command.addAll(arguments);
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-        builder.environment().putAll(environment);
-        Process process = builder.start();
-        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new AssertionError("tmux " + arguments.getFirst() + ": " + said);
-        }
-        return said;
+        return Command.of("tmux", "-S", socket(), "-f", "/dev/null").arguments(arguments.toArray()).with(environment).output();
     }
 
     private void end() {
         try {
-            new ProcessBuilder("tmux", "-S", socket(), "kill-server").start().waitFor();
+            Command.of("tmux", "-S", socket(), "kill-server").start().waitFor();
         } catch (IOException e) {
             throw new AssertionError("the terminals stay open", e);
         } catch (InterruptedException e) {

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
 import io.ibid.acceptance.processes.Child;
-import java.nio.charset.StandardCharsets;
+import io.ibid.testkit.Command;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -21,11 +21,8 @@ class ClusterDemoTest {
     void the_demo_kills_the_leader_finds_every_write_and_cleans_up() throws Exception {
         List<String> command = Launched.ibid("-Djava.io.tmpdir=" + folder);
         command.addAll(List.of("demo", "--cluster", "--once"));
-        Process demo = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String output = Command.of(command).output();
 
-        String output = new String(demo.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-        assertThat(demo.waitFor()).as(output).isZero();
         assertThat(output).contains("kill -9", "writes resumed", "each exactly once", "all replicas agree");
         assertThat(folder).isDirectoryNotContaining("glob:**/ibid-demo-*");
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.contentOf;
 import io.ibid.acceptance.Launched;
 import io.ibid.acceptance.processes.Child;
 import io.ibid.cluster.KafkaSettings;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -91,8 +92,7 @@ class KafkaCommandTest {
     private Process start() throws IOException {
         List<String> command = Launched.ibid("-Xmx64m", "-XX:+UseSerialGC");
         command.addAll(List.of("kafka", "--data", data()));
-        started.add(new ProcessBuilder(command)
-                .redirectError(folder.resolve("stderr").toFile())
+        started.add(Command.of(command).errorsTo(folder.resolve("stderr"))
                 .start());
         return started.getLast();
     }

@@ -4,6 +4,7 @@ import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.HttpMethod;
 import io.ibid.cluster.objects.store.S3Bucket;
 import io.ibid.cluster.objects.store.S3Store;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
@@ -86,14 +87,7 @@ public final class SeaweedFs implements AutoCloseable {
             command.add("-" + part + ".port=" + unused.next());
             command.add("-" + part + ".port.grpc=" + unused.next());
         }
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(home.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(home.resolve("log").toFile());
-        builder.environment().clear();
-        builder.environment().put("HOME", home.toString());
-        Process process = builder.start();
-        Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
+        Process process = Command.of(command).in(home).withoutVariables().with("HOME", home).outputTo(home.resolve("log")).start();
         return new SeaweedFs(process, ports);
     }
 

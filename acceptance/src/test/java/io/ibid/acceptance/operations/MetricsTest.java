@@ -7,9 +7,9 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -135,16 +135,10 @@ class MetricsTest {
     void promtool_accepts_what_the_operator_and_a_key_see() throws Exception {
         String promtool = String.valueOf(Programs.require("promtool"));
         for (String key : List.of(server.key("demo", "read"), KEY)) {
-            Path scraped = Files.writeString(
-                    folder.resolve("scraped"), server.get("/metrics", key).body());
-            assertThat(scraped).content().contains("# TYPE ibid_server_commits_total counter");
-            Process check = new ProcessBuilder(promtool, "check", "metrics")
-                    .redirectInput(scraped.toFile())
-                    .redirectErrorStream(true)
-                    .start();
-            assertThat(new String(check.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                    .isEmpty();
-            assertThat(check.waitFor()).isZero();
+            String scraped = server.get("/metrics", key).body();
+assertThat(scraped).contains("# TYPE ibid_server_commits_total counter");
+
+assertThat(Command.of(promtool, "check", "metrics").reading(scraped).output()).isEmpty();
         }
     }
 

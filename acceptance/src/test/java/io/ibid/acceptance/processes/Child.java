@@ -2,6 +2,7 @@ package io.ibid.acceptance.processes;
 
 import io.ibid.acceptance.Launched;
 import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.File;
@@ -14,8 +15,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
@@ -25,13 +24,6 @@ import java.util.regex.Pattern;
 public final class Child implements AutoCloseable {
     public static final String API_KEY = "key-of-the-process-tests";
 
-    /** Ended with this JVM, however a run is interrupted. */
-    private static final Set<Process> STARTED = ConcurrentHashMap.newKeySet();
-
-    static {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(() -> STARTED.forEach(Process::destroyForcibly), "end-the-children"));
-    }
 
     private static final Pattern READY = Pattern.compile("ready http=(\\S+)(?: peer=(\\S+))? database=\\S+");
 
@@ -122,11 +114,9 @@ public final class Child implements AutoCloseable {
             String... arguments)
             throws IOException {
         Path log = Files.createTempFile(folder, name + "-", ".log");
-        ProcessBuilder builder = builder(arguments);
-        change.accept(builder.command());
-        builder.environment().putAll(environment);
-        Process process = builder.redirectError(log.toFile()).start();
-        STARTED.add(process);
+        List<String> command = command(arguments);
+change.accept(command);
+Process process = Command.of(command).with(environment).errorsTo(log).start();
         try {
             BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
             String line = String.valueOf(out.readLine());
@@ -145,32 +135,18 @@ public final class Child implements AutoCloseable {
 
     /** Runs a command to its end. */
     public static Ended run(Path folder, String... arguments) throws IOException, InterruptedException {
-        return run(folder, Wait.LIMIT, arguments);
-    }
-
-    /** Runs a command to its end. */
-    static Ended run(Path folder, Duration limit, String... arguments) throws IOException, InterruptedException {
-        Path out = Files.createTempFile(folder, "run-", ".out");
         Path err = Files.createTempFile(folder, "run-", ".err");
-        Process process = builder(arguments)
-                .redirectOutput(out.toFile())
-                .redirectError(err.toFile())
-                .start();
-        STARTED.add(process);
-        if (!process.waitFor(limit.toSeconds(), TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            throw new AssertionError(List.of(arguments) + " does not end; it said " + Files.readString(err));
-        }
-        return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
+Command.Result result = Command.of(command(arguments)).errorsTo(err).run();
+return new Ended(result.code(), result.output(), Files.readString(err));
     }
 
-    private static ProcessBuilder builder(String... arguments) {
+    private static List<String> command(String... arguments) {
         // Most need no collector with threads of its own. Servers have one, because it is them who must answer while
         // others read much.
         String collector = arguments[0].equals("serve") ? "-XX:+UseG1GC" : "-XX:+UseSerialGC";
         List<String> command = Launched.ibid("-Xmx256m", collector);
         command.addAll(List.of(arguments));
-        return new ProcessBuilder(command);
+        return command;
     }
 
     String name() {
@@ -220,10 +196,7 @@ public final class Child implements AutoCloseable {
     }
 
     private void signal(String signal) throws IOException, InterruptedException {
-        int code = new ProcessBuilder("kill", "-" + signal, String.valueOf(process.pid()))
-                .inheritIO()
-                .start()
-                .waitFor();
+        int code = Command.of("kill", "-" + signal, process.pid()).start().waitFor();
         if (code != 0) {
             throw new AssertionError("kill -" + signal + " of " + name + " failed; it said " + log());
         }

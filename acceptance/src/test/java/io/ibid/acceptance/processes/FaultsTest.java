@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.processes.Chain.Role;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
@@ -173,10 +174,7 @@ class FaultsTest {
                 team.awaitCount(full, "SELECT * FROM system:sync_diagnosis WHERE cause = 'storage_failed'", 1);
                 assertThat(ids(server)).as("the server is not concerned").contains("theirs-29");
 
-                Process raise = new ProcessBuilder(
-                                Programs.require("prlimit").toString(), "--pid=" + full.pid(), "--fsize=unlimited:")
-                        .start();
-                assertThat(raise.waitFor()).isZero();
+                Command.of(Programs.require("prlimit"), "--pid=" + full.pid(), "--fsize=unlimited:").output();
                 team.awaitCount(full, "SELECT _id FROM " + THINGS, acknowledged.size() + 30);
             }
             try (Child again = Child.start("again", folder, arguments)) {

@@ -9,6 +9,7 @@ import io.ibid.cluster.KafkaSettings;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.testbed.KafkaJars;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -178,8 +179,8 @@ class FeedKillTest {
                 "--from-beginning",
                 "--timeout-ms",
                 "90000");
-        Process consumer = new ProcessBuilder(KafkaJars.find().command(KafkaJars.Tool.CONSOLE_CONSUMER, arguments))
-                .redirectError(folder.resolve("consumer.log").toFile())
+        Process consumer = Command.of(KafkaJars.find().command(KafkaJars.Tool.CONSOLE_CONSUMER, arguments))
+                .errorsTo(folder.resolve("consumer.log"))
                 .start();
         try (BufferedReader lines = consumer.inputReader(UTF_8)) {
             Replay replay = new Replay();

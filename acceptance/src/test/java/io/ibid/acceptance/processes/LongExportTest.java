@@ -6,7 +6,6 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -49,7 +48,7 @@ class LongExportTest {
             Path file = folder.resolve("long.jsonl");
             Child.Ended export = Child.run(
                     folder,
-                    Duration.ofMinutes(5),
+                    
                     "export",
                     file.toString(),
                     "--collection",

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
@@ -46,10 +47,7 @@ class NginxTest {
         String url = "https://127.0.0.1:" + port;
         try (Child server = start("serve", "--peer=127.0.0.1:0", "--trusted-proxy=127.0.0.1", "--max-body=64KiB")) {
             Files.writeString(folder.resolve("nginx.conf"), configuration(port, url(server)));
-            Process nginx = new ProcessBuilder(
-                            nginxProgram.toString(), "-p", folder.toString(), "-c", "nginx.conf", "-e", "stderr")
-                    .redirectErrorStream(true)
-                    .redirectOutput(folder.resolve("nginx.log").toFile())
+            Process nginx = Command.of(nginxProgram, "-p", folder, "-c", "nginx.conf", "-e", "stderr").outputTo(folder.resolve("nginx.log"))
                     .start();
             try (Child device = start(
                     "peer",
@@ -160,9 +158,7 @@ class NginxTest {
     }
 
     private Process shell(String command) throws IOException {
-        return new ProcessBuilder("sh", "-c", command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
+        return Command.shell(command).in(folder)
                 .start();
     }
 

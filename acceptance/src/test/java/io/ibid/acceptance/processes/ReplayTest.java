@@ -3,7 +3,6 @@ package io.ibid.acceptance.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,7 @@ class ReplayTest {
     private Path folder;
 
     private List<String> traceHashes() throws Exception {
-        Child.Ended ended = Child.run(folder, Duration.ofMinutes(5), "simulate", "--seeds", "1..20", "--peers", "3");
+        Child.Ended ended = Child.run(folder,  "simulate", "--seeds", "1..20", "--peers", "3");
         assertThat(ended.code()).as(ended.err()).isZero();
         return ended.out().lines().filter(line -> line.contains(", trace ")).toList();
     }

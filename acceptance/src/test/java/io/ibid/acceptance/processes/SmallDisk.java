@@ -2,6 +2,7 @@ package io.ibid.acceptance.processes;
 
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,7 +19,7 @@ final class SmallDisk implements AutoCloseable {
 
     SmallDisk(Path mountPoint, int megabytes) throws IOException {
         this.mountPoint = Files.createDirectories(mountPoint);
-        holder = new ProcessBuilder(
+        holder = Command.of(
                         Programs.require("unshare").toString(),
                         "--map-root-user",
                         "--mount",
@@ -27,7 +28,7 @@ final class SmallDisk implements AutoCloseable {
                         "mount -t tmpfs -o size=\"$1\"m small \"$0\" && echo ready && exec cat",
                         mountPoint.toString(),
                         String.valueOf(megabytes))
-                .redirectErrorStream(true)
+                
                 .start();
         String line = holder.inputReader(StandardCharsets.UTF_8).readLine();
         assumeTrue("ready".equals(line), "cannot mount a file system: " + line);

@@ -3,6 +3,7 @@ package io.ibid.acceptance.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -33,8 +34,8 @@ final class VirtualNetwork implements AutoCloseable {
     /** A new host that has only loopback. */
     Host host() throws IOException, InterruptedException {
         // The namespace lives as long as cat, which ends with this JVM at the latest.
-        Process holder = new ProcessBuilder(unshare, "--net", "sh", "-c", "echo ready; exec cat")
-                .redirectErrorStream(true)
+        Process holder = Command.of(unshare, "--net", "sh", "-c", "echo ready; exec cat")
+                
                 .start();
         processes.push(holder);
         String line = holder.inputReader().readLine();
@@ -60,8 +61,8 @@ final class VirtualNetwork implements AutoCloseable {
 
         /** Starts a process that ends with the network. */
         Process start(List<String> command) throws IOException {
-            Process process = new ProcessBuilder(command(command))
-                    .redirectErrorStream(true)
+            Process process = Command.of(command(command))
+                    
                     .start();
             processes.push(process);
             return process;

@@ -10,6 +10,7 @@ import io.ibid.cluster.node.TestCluster.Node;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.testbed.KafkaJars;
+import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,7 +20,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
@@ -165,17 +165,6 @@ class SecuredKafkaTest {
     }
 
     private static Process java(String... arguments) throws IOException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx512m",
-                "-XX:TieredStopAtLevel=1",
-                "-XX:+UseSerialGC",
-                "-cp",
-                KafkaJars.find().classPath()));
-        command.addAll(List.of(arguments));
-        return new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectOutput(root.resolve("broker.log").toFile())
-                .start();
+        return Command.java("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", KafkaJars.find().classPath()).arguments((Object[]) arguments).outputTo(root.resolve("broker.log")).start();
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.testkit.Command;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -55,15 +56,7 @@ final class KillTest {
 
     /** Returns the newest batch that the child said to be durable. */
     private int writeUntilKilled(int millis) throws IOException, InterruptedException {
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Writer.class.getName(),
-                        folder.toString())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+        Process child = Command.java(Writer.class, "-XX:TieredStopAtLevel=1").arguments(folder).errorsTo(ProcessBuilder.Redirect.DISCARD)
                 .start();
         int newest = 0;
         try (BufferedReader lines = child.inputReader(StandardCharsets.US_ASCII)) {

@@ -6,6 +6,7 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.testkit.Command;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -61,16 +62,7 @@ final class AttachmentKillTest {
 
     /** The seeds and ids that the child said to be durable. */
     private List<String> takeInUntilKilled(int millis) throws IOException, InterruptedException {
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "--enable-native-access=ALL-UNNAMED",
-                        "-XX:TieredStopAtLevel=1",
-                        "-Dibid.log=ERROR",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Taker.class.getName(),
-                        folder.toString())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
+        Process child = Command.java(Taker.class, "-XX:TieredStopAtLevel=1", "-Dibid.log=ERROR").arguments(folder).errorsTo(ProcessBuilder.Redirect.DISCARD)
                 .start();
         List<String> said = new ArrayList<>();
         try (BufferedReader lines = child.inputReader(StandardCharsets.US_ASCII)) {

@@ -3,9 +3,9 @@ package io.ibid.server.openapi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Command;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -70,18 +70,9 @@ final class GeneratedClientTest {
 
     /** Runs a program of this JDK, and returns its output. */
     private String run(String program, List<String> arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(arguments);
-        command.addFirst(
-                Path.of(System.getProperty("java.home"), "bin", program).toString());
-        Path errors = directory.resolve("stderr");
-        Process process = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectError(errors.toFile())
-                .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        assertThat(process.waitFor())
-                .as("%s:%n%s%s", program, output, Files.readString(errors))
-                .isZero();
-        return output;
-    }
+Path errors = directory.resolve("stderr");
+Command.Result result = Command.of(Command.JDK.resolve("bin").resolve(program)).arguments(arguments.toArray()).in(directory).errorsTo(errors).run();
+assertThat(result.code()).as("%s:%n%s%s", program, result.output(), Files.readString(errors)).isZero();
+return result.output();
+}
 }

@@ -6,9 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.OpenDatabase;
-import java.io.BufferedReader;
+import io.ibid.testkit.Command;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -121,21 +120,8 @@ final class DirectoryLockTest {
 
     /** What another process says when it tries. */
     private static String lockInChild(Path directory) throws IOException, InterruptedException {
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        Child.class.getName(),
-                        directory.toString())
-                .redirectError(ProcessBuilder.Redirect.DISCARD)
-                .start();
-        try (BufferedReader lines = child.inputReader(StandardCharsets.UTF_8)) {
-            return String.valueOf(lines.readLine());
-        } finally {
-            child.waitFor();
-        }
-    }
+return Command.java(Child.class, "-XX:TieredStopAtLevel=1").arguments(directory).errorsTo(ProcessBuilder.Redirect.DISCARD).run().output().strip();
+}
 
     /** The other process. */
     static final class Child {
