@@ -92,7 +92,8 @@ class DittoJoinTest {
                             "{_id:{c:c2},name:Bob}");
             assertThat(take(diffs).getInsertions()).containsExactly(0, 1, 2);
             run("INSERT INTO elsewhere DOCUMENTS ({'_id':'x'})");
-            assertThat(seen.poll(300, TimeUnit.MILLISECONDS)).isNull();
+            Markers.awaitObserver(ditto, JOIN);
+            assertThat(seen).isEmpty();
             run("UPDATE customers SET name = 'Eve' WHERE _id = 'c1'");
             assertThat(take(seen)).contains("{_id:{c:c1,o:o1},name:Eve,total:5}");
             DittoDiff renamed = take(diffs);
@@ -119,7 +120,8 @@ class DittoJoinTest {
                         result -> seen.add(rows(result)))) {
             assertThat(take(seen)).containsExactly("{name:Ada,s:12}");
             run("INSERT INTO elsewhere DOCUMENTS ({'_id':'x'})");
-            assertThat(seen.poll(300, TimeUnit.MILLISECONDS)).isNull();
+            Markers.awaitObserver(ditto, JOIN);
+            assertThat(seen).isEmpty();
             run("UPDATE orders SET total = 8 WHERE _id = 'o2'");
             assertThat(take(seen)).containsExactly("{name:Ada,s:13}");
             assertThat(observer.isClosed()).isFalse();

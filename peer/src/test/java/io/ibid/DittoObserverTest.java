@@ -1,8 +1,11 @@
 package io.ibid;
 
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_ABORT_MS;
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -14,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -78,13 +82,15 @@ class DittoObserverTest {
             assertThat(take(seen)).isEmpty();
             insert("a", 1);
             insert("b", 2);
-            assertThat(seen.poll(100, TimeUnit.MILLISECONDS)).isNull();
+            Markers.awaitObserver(ditto, ALL);
+            assertThat(seen).isEmpty();
             Runnable first = take(signals);
             first.run();
             assertThat(take(seen)).containsExactly("a", "b");
             first.run();
             insert("c", 3);
-            assertThat(seen.poll(100, TimeUnit.MILLISECONDS)).isNull();
+            Markers.awaitObserver(ditto, ALL);
+            assertThat(seen).isEmpty();
             take(signals).run();
             assertThat(take(seen)).containsExactly("a", "b", "c");
             assertThat(observer.isClosed()).isFalse();
@@ -159,7 +165,8 @@ class DittoObserverTest {
         insert("a", 1);
         assertThat(take(sizes)).isEqualTo(1);
         insert("b", 1);
-        assertThat(sizes.poll(100, TimeUnit.MILLISECONDS)).isNull();
+        Markers.awaitObserver(ditto, ALL);
+        assertThat(sizes).isEmpty();
         assertThat(ditto.getStore().getObservers()).isEmpty();
     }
 
@@ -179,9 +186,12 @@ class DittoObserverTest {
         assertThat(take(sizes)).isZero();
         insert("a", 1);
         assertThat(take(sizes)).isEqualTo(1);
-        long start = System.nanoTime();
-        ditto.close();
-        assertThat(System.nanoTime() - start).isLessThan(TimeUnit.SECONDS.toNanos(8));
+        try (Tuning.Scope endless = Tuning.production()
+                .with(CLOSE_DRAIN_MS, 2L * Wait.LIMIT_MS)
+                .with(CLOSE_ABORT_MS, 2L * Wait.LIMIT_MS)
+                .install()) {
+            assertThat(CompletableFuture.runAsync(ditto::close)).succeedsWithin(Wait.LIMIT);
+        }
         never.countDown();
     }
 
@@ -232,7 +242,8 @@ class DittoObserverTest {
         assertThat(take(seen)).isEqualTo(1);
         insert("b", 1);
         insert("c", 1);
-        assertThat(seen.poll(100, TimeUnit.MILLISECONDS)).isNull();
+        Markers.awaitObserver(ditto, ALL);
+        assertThat(seen).isEmpty();
         subscription.get().request(5);
         assertThat(take(seen)).isEqualTo(3);
         ditto.close();

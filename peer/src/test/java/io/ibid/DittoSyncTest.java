@@ -89,7 +89,7 @@ class DittoSyncTest {
         receiver.sync.stop();
         assertThat(receiver.sync.isActive()).isFalse();
         insert(sender, 2, "blue");
-        Thread.sleep(200);
+        Markers.awaitNewPeer(sender, "cars", directory.resolve("later"));
         assertThat(cars(receiver)).isEqualTo(1);
         receiver.startSync();
         awaitCars(receiver, 2);

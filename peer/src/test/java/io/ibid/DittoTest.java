@@ -172,7 +172,8 @@ class DittoTest {
         assertThat(observer.isClosed()).isTrue();
         assertThat(ditto.store.observers).isEmpty();
         ditto.store.execute("INSERT INTO cars DOCUMENTS ({'_id':'2'})").close();
-        assertThat(sizes.poll(200, TimeUnit.MILLISECONDS)).isNull();
+        Markers.awaitObserver(ditto, "SELECT * FROM cars");
+        assertThat(sizes).isEmpty();
     }
 
     @Test

@@ -30,9 +30,11 @@ class ExampleTest {
     @Test
     @Tag("slow")
     void the_example_prints_what_arrives_at_the_other_peer() throws Exception {
-        String output = Command.java(TwoPeers.class, "-Dport=" + freePort()).in(directory).output();
+        String output = Command.java(TwoPeers.class, "-Dport=" + freePort())
+                .in(directory)
+                .output();
 
-assertThat(output).contains("The phone has {\"_id\":\"c1\",\"color\":\"blue\",\"engine\":{\"kw\":90}}");
+        assertThat(output).contains("The phone has {\"_id\":\"c1\",\"color\":\"blue\",\"engine\":{\"kw\":90}}");
     }
 
     private static int freePort() throws IOException {

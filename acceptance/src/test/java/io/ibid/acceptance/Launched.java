@@ -82,8 +82,8 @@ public final class Launched {
         command.addAll(List.of("-cp", CLASS_PATH, "io.ibid.cli.Main", "serve"));
         command.addAll(List.of("--data", ARCHIVE.resolveSibling("archived").toString()));
         command.addAll(List.of("--http", "127.0.0.1:0", "--peer", "127.0.0.1:0"));
-        Process server = Command.of(command).errorsTo(ProcessBuilder.Redirect.DISCARD)
-                .start();
+        Process server =
+                Command.of(command).errorsTo(ProcessBuilder.Redirect.DISCARD).start();
         server.inputReader().readLine();
         server.destroy();
         server.onExit().join();

@@ -44,10 +44,10 @@ class TaskServerTest {
     @BeforeEach
     void serve() throws Exception {
         server = Command.java("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC")
-.arguments("-cp", System.getProperty("java.class.path"), "io.ibid.cli.Main", "serve")
-.arguments("--data", folder.resolve("server"), "--http", "127.0.0.1:0", "--peer", "127.0.0.1:0")
-.arguments("--api-key", KEY, "--dev-token", TOKEN)
-.errorsTo(folder.resolve("server.err"))
+                .arguments("-cp", System.getProperty("java.class.path"), "io.ibid.cli.Main", "serve")
+                .arguments("--data", folder.resolve("server"), "--http", "127.0.0.1:0", "--peer", "127.0.0.1:0")
+                .arguments("--api-key", KEY, "--dev-token", TOKEN)
+                .errorsTo(folder.resolve("server.err"))
                 .start();
         String ready =
                 new BufferedReader(new InputStreamReader(server.getInputStream(), StandardCharsets.UTF_8)).readLine();

@@ -23,7 +23,9 @@ class InertSettingsAcceptanceTest {
 
     @Test
     void each_setting_without_effect_warns_once_and_stands_in_the_table() throws Exception {
-        String said = Command.java(InertSettingsAcceptanceTest.class).arguments(directory).output();
+        String said = Command.java(InertSettingsAcceptanceTest.class)
+                .arguments(directory)
+                .output();
 
         assertThat(found("The setting (\\S+) has no effect", said)).containsExactlyInAnyOrderElementsOf(documented());
         assertThat(found("(Peers are not authenticated)", said)).hasSize(1);

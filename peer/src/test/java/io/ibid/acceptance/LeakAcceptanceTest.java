@@ -90,7 +90,14 @@ class LeakAcceptanceTest {
     @Test
     @Tag("long")
     void a_thousand_instances_leave_no_thread_no_open_file_and_no_memory() throws Exception {
-        String said = Command.java(LeakAcceptanceTest.class, "-Xms96m", "-Xmx96m", "-XX:+AlwaysPreTouch", "-XX:TieredStopAtLevel=1").arguments(directory).output();
+        String said = Command.java(
+                        LeakAcceptanceTest.class,
+                        "-Xms96m",
+                        "-Xmx96m",
+                        "-XX:+AlwaysPreTouch",
+                        "-XX:TieredStopAtLevel=1")
+                .arguments(directory)
+                .output();
 
         List<String> lines =
                 said.lines().filter(line -> line.startsWith("resident ")).toList();

@@ -121,7 +121,11 @@ class LoggerAcceptanceTest extends OneInstance {
         DittoLogger.setEnabled(true);
         ditto.close();
         DittoLog.e("app", "after close");
-        Thread.sleep(100);
+        List<String> later = new CopyOnWriteArrayList<>();
+        DittoLogger.setCustomLogCallback((level, message) -> later.add(message));
+        DittoLog.e("app", "marker"); // callbacks are called in order
+        Wait.until(() -> later.contains("marker"));
+        DittoLogger.unsetCustomLogCallback();
         assertThat(heard).hasSize(2);
     }
 
@@ -149,8 +153,11 @@ class LoggerAcceptanceTest extends OneInstance {
                 .filter(entry -> !entry.contains("logback") && !entry.contains("slf4j-jdk-platform-logging"))
                 .collect(Collectors.joining(File.pathSeparator));
         Path stderr = directory.resolve("stderr");
-Command.java("-cp", classPath).arguments(LoggerAcceptanceTest.class.getName(), directory.resolve("other")).errorsTo(stderr).output();
-String errors = Files.readString(stderr);
+        Command.java("-cp", classPath)
+                .arguments(LoggerAcceptanceTest.class.getName(), directory.resolve("other"))
+                .errorsTo(stderr)
+                .output();
+        String errors = Files.readString(stderr);
 
         assertThat(errors)
                 .contains("WARNING app: paper is low")

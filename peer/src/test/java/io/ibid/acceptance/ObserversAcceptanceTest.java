@@ -10,6 +10,7 @@ import io.ibid.DittoException;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoStoreObserver;
 import io.ibid.DittoTransaction;
+import io.ibid.Markers;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.util.List;
@@ -74,13 +75,15 @@ class ObserversAcceptanceTest extends OneInstance {
         });
         Runnable first = signals.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
         put("1", 1);
-        assertThat(signals.poll(300, TimeUnit.MILLISECONDS)).isNull();
+        Markers.awaitObserver(ditto, ALL);
+        assertThat(signals).isEmpty();
         first.run();
         first.run();
         assertThat(signals.poll(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isNotNull();
         put("2", 2);
         first.run();
-        assertThat(signals.poll(300, TimeUnit.MILLISECONDS)).isNull();
+        Markers.awaitObserver(ditto, ALL);
+        assertThat(signals).isEmpty();
     }
 
     @Test
@@ -156,7 +159,7 @@ class ObserversAcceptanceTest extends OneInstance {
         registered.countDown();
         Wait.until(() -> self.get().isClosed());
         put("1", 1);
-        Thread.sleep(200);
+        Markers.awaitObserver(ditto, ALL);
         assertThat(calls).hasValue(1);
         assertThat(ditto.getStore().getObservers()).isEmpty();
     }
@@ -174,9 +177,13 @@ class ObserversAcceptanceTest extends OneInstance {
         put("1", 2);
         put("1", 1);
         goOn.countDown();
-        Thread.sleep(300);
+        Markers.awaitObserver(ditto, ALL);
+        put("2", 2);
+        Wait.until(() -> diffs.getLast().getInsertions().contains(1));
+
         assertThat(diffs.getFirst().getInsertions()).containsExactly(0);
-        assertThat(diffs.subList(1, diffs.size())).allMatch(new DittoDiff()::equals);
+        assertThat(diffs.subList(1, diffs.size() - 1)).allMatch(new DittoDiff()::equals);
+        assertThat(diffs.getLast().getUpdates()).isEmpty();
     }
 
     @Test

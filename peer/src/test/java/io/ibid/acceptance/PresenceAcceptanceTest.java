@@ -11,6 +11,7 @@ import io.ibid.DittoException;
 import io.ibid.DittoPeer;
 import io.ibid.DittoPresenceGraph;
 import io.ibid.DittoPresenceObserver;
+import io.ibid.Markers;
 import io.ibid.serialization.DittoJsonSerializable;
 import io.ibid.testkit.Wait;
 import java.net.InetAddress;
@@ -25,6 +26,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DisplayName;
@@ -136,16 +138,22 @@ class PresenceAcceptanceTest {
         List<DittoPresenceGraph> graphs = new CopyOnWriteArrayList<>();
         DittoPresenceObserver observer = till.getPresence().observe(graphs::add);
         Wait.until(() -> graphs.size() == 1);
-        Thread.sleep(1_200);
-        assertThat(graphs).hasSize(1);
+
         till.sync.start();
         kitchen.sync.start();
         Wait.until(() -> graphs.getLast().getRemotePeers().size() == 1);
         observer.close();
         int before = graphs.size();
+        List<DittoPresenceGraph> later = new CopyOnWriteArrayList<>();
+        till.getPresence().observe(later::add);
+        Wait.until(() -> !later.isEmpty());
         kitchen.sync.stop();
-        Thread.sleep(1_200);
+        Wait.until(() -> later.getLast().getRemotePeers().isEmpty());
+
         assertThat(graphs).hasSize(before);
+        for (int i = 1; i < before; i++) {
+            assertThat(graphs.get(i)).isNotEqualTo(graphs.get(i - 1));
+        }
     }
 
     @Test
@@ -217,15 +225,19 @@ class PresenceAcceptanceTest {
         till.presence.setConnectionRequestHandler(request -> DittoConnectionRequestAuthorization.ALLOW);
         Wait.until(() -> remotes(till).size() == 1);
         till.presence.setConnectionRequestHandler(request -> DittoConnectionRequestAuthorization.DENY);
-        Thread.sleep(500);
+        Markers.awaitRoundTrip(till, kitchen);
         assertThat(remotes(till))
                 .as("who is connected is not asked about again")
                 .hasSize(1);
         till.presence.setConnectionRequestHandler(request -> DittoConnectionRequestAuthorization.ALLOW);
         kitchen.sync.stop();
-        kitchen.presence.setConnectionRequestHandler(request -> DittoConnectionRequestAuthorization.DENY);
+        AtomicInteger denials = new AtomicInteger();
+        kitchen.presence.setConnectionRequestHandler(request -> {
+            denials.incrementAndGet();
+            return DittoConnectionRequestAuthorization.DENY;
+        });
         kitchen.sync.start();
-        Thread.sleep(500);
+        Wait.until(() -> denials.get() >= 2); // only a peer that was denied dials again
         assertThat(remotes(kitchen)).isEmpty();
         kitchen.presence.setConnectionRequestHandler(null);
         assertThat(kitchen.presence.getConnectionRequestHandler()).isNull();
@@ -256,12 +268,14 @@ class PresenceAcceptanceTest {
     @Test
     @Tag("slow")
     void a_handler_that_throws_or_does_not_answer_for_10_seconds_denies() throws Exception {
+        AtomicInteger failures = new AtomicInteger();
         till.presence.setConnectionRequestHandler(request -> {
+            failures.incrementAndGet();
             throw new IllegalStateException("the handler's own");
         });
         till.sync.start();
         kitchen.sync.start();
-        Thread.sleep(500);
+        Wait.until(() -> failures.get() >= 2); // only a peer that was denied dials again
         assertThat(remotes(till)).isEmpty();
         BlockingQueue<Long> asked = new LinkedBlockingQueue<>();
         CountDownLatch never = new CountDownLatch(1);

@@ -89,7 +89,13 @@ class SharedKeyAcceptanceTest {
         one.sync.start();
         stranger.sync.start();
         other.sync.start();
-        Thread.sleep(2_000);
+        for (Ditto rejected : List.of(stranger, other)) {
+            Wait.until(() -> !rejected.store
+                    .execute(
+                            "SELECT * FROM system:sync_peers WHERE last_error IS NOT MISSING AND last_error IS NOT NULL")
+                    .getItems()
+                    .isEmpty());
+        }
         assertThat(Peers.count(stranger, "orders")).isEqualTo(1);
         assertThat(Peers.count(other, "orders")).isZero();
         assertThat(Peers.count(one, "orders")).isEqualTo(1);

@@ -31,6 +31,8 @@ class SmallHeapReadsTest {
     }
 
     private String run(String scenario) throws Exception {
-        return Command.java(SmallHeapReads.class, "-Xmx64m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError").arguments(scenario, directory).output();
+        return Command.java(SmallHeapReads.class, "-Xmx64m", "-XX:+UseG1GC", "-XX:+ExitOnOutOfMemoryError")
+                .arguments(scenario, directory)
+                .output();
     }
 }

@@ -73,8 +73,10 @@ class SmallHeapWritesAcceptanceTest {
     }
 
     private void assertExits(Scenario scenario, int status) throws IOException, InterruptedException {
-        Command.Result result = Command.java(SmallHeapWritesAcceptanceTest.class, "-Xmx64m").arguments(directory, scenario.name()).run();
-assertThat(result.code()).as(result.output()).isEqualTo(status);
+        Command.Result result = Command.java(SmallHeapWritesAcceptanceTest.class, "-Xmx64m")
+                .arguments(directory, scenario.name())
+                .run();
+        assertThat(result.code()).as(result.output()).isEqualTo(status);
     }
 
     /** The other process. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.Ditto;
 import io.ibid.DittoException;
 import io.ibid.DittoSyncSubscription;
+import io.ibid.Markers;
 import io.ibid.serialization.DittoCborSerializable;
 import io.ibid.testkit.Wait;
 import java.nio.file.Path;
@@ -103,9 +104,9 @@ class SubscriptionsAcceptanceTest {
         ditto.store.execute("EVICT FROM cars").close();
         Wait.until(() -> Peers.count(ditto, "cars") == 1);
         cars.close();
-        Thread.sleep(300);
+        Markers.awaitRoundTrip(sender, ditto);
         ditto.store.execute("EVICT FROM cars").close();
-        Thread.sleep(500);
+        Markers.awaitRoundTrip(sender, ditto);
         assertThat(Peers.count(ditto, "cars")).isZero();
         assertThat(Peers.count(sender, "cars")).isEqualTo(1);
     }
@@ -120,8 +121,8 @@ class SubscriptionsAcceptanceTest {
         far.sync.registerSubscription("SELECT * FROM cars");
         far.sync.start();
         Peers.insert(sender, "cars", Map.of("_id", 1));
-        Wait.until(() -> !far.presence.getGraph().getRemotePeers().isEmpty());
-        Thread.sleep(500);
+        Markers.awaitRoundTrip(sender, ditto);
+        Markers.awaitRoundTrip(ditto, far);
         assertThat(Peers.count(far, "cars")).isZero();
         ditto.sync.registerSubscription("SELECT * FROM cars");
         Wait.until(() -> Peers.count(far, "cars") == 1);

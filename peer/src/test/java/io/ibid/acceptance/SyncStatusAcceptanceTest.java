@@ -1,11 +1,14 @@
 package io.ibid.acceptance;
 
+import static io.ibid.core.threshold.SyncThreshold.KEEPALIVE_TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
 import io.ibid.DittoException;
 import io.ibid.DittoQueryResult;
+import io.ibid.Markers;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,7 +81,7 @@ class SyncStatusAcceptanceTest {
     }
 
     @Test
-    void a_write_has_arrived_when_its_commit_id_is_synced_and_a_lost_peer_shows_within_5_seconds() throws Exception {
+    void a_write_has_arrived_when_its_commit_id_is_synced_and_a_lost_peer_shows_without_a_timeout() throws Exception {
         ditto.sync.registerSubscription("SELECT * FROM cars");
         long commit;
         try (DittoQueryResult result = sender.store.execute("INSERT INTO cars DOCUMENTS ({'_id': 1})")) {
@@ -91,10 +94,12 @@ class SyncStatusAcceptanceTest {
                         .forEach(item -> synced.add((Long) item.getValue().get((Object) "n"))));
         Wait.until(() -> !synced.isEmpty() && synced.getLast() >= commit);
         assertThat(Peers.count(ditto, "cars")).isEqualTo(1);
-        long begun = System.nanoTime();
-        ditto.close();
-        Wait.until(() -> "Not Connected".equals(status(sender, "SELECT * FROM system:data_sync_info")));
-        assertThat(System.nanoTime() - begun).isLessThan(5_000_000_000L);
+        try (Tuning.Scope endless = Tuning.production()
+                .with(KEEPALIVE_TIMEOUT_MS, 2L * Wait.LIMIT_MS)
+                .install()) {
+            ditto.close();
+            Wait.until(() -> status(sender, "SELECT * FROM system:data_sync_info"), "Not Connected"::equals);
+        }
         sender.sync.stop();
         Wait.until(() -> "Disabled".equals(status(sender, "SELECT * FROM system:data_sync_info")));
     }
@@ -109,7 +114,7 @@ class SyncStatusAcceptanceTest {
                 sender.store.execute("INSERT INTO cars DOCUMENTS ({'_id': 1})").getCommitId();
         CompletableFuture<Void> arrived =
                 sender.getSync().whenSynced(commit, key).toCompletableFuture();
-        Thread.sleep(300);
+        Markers.awaitNewPeer(sender, "shop", directory.resolve("later"));
         assertThat(arrived).isNotDone();
         ditto.sync.start();
         Peers.await(arrived);
@@ -122,9 +127,10 @@ class SyncStatusAcceptanceTest {
 
     @Test
     void an_observer_of_the_status_is_called_every_half_second_though_nothing_changes() throws Exception {
+        long begunNs = System.nanoTime();
         List<Long> calls = new CopyOnWriteArrayList<>();
         sender.store.registerObserver("SELECT * FROM system:data_sync_info", result -> calls.add(System.nanoTime()));
-        Thread.sleep(2_700);
-        assertThat(calls).hasSizeBetween(4, 8);
+        Wait.until(() -> calls.size() >= 5);
+        assertThat(calls.size()).isLessThanOrEqualTo(3 + (int) ((System.nanoTime() - begunNs) / 500_000_000));
     }
 }

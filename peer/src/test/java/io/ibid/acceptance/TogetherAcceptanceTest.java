@@ -61,7 +61,11 @@ class TogetherAcceptanceTest {
         Peers.connect(here);
         here.sync.start();
         Peers.insert(here, "orders", Map.of("_id", "question"));
-        Process there = Command.java(TogetherAcceptanceTest.class).arguments(directory.resolve("there"), here.getTransportConfig().getListen().getTcp().getPort()).outputTo(directory.resolve("said"))
+        Process there = Command.java(TogetherAcceptanceTest.class)
+                .arguments(
+                        directory.resolve("there"),
+                        here.getTransportConfig().getListen().getTcp().getPort())
+                .outputTo(directory.resolve("said"))
                 .start();
         try {
             Wait.until(() -> Peers.count(here, "orders") == 2);

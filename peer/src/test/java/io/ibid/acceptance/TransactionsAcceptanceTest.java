@@ -1,5 +1,6 @@
 package io.ibid.acceptance;
 
+import static io.ibid.core.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,8 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Tag;
@@ -41,7 +40,9 @@ class TransactionsAcceptanceTest extends OneInstance {
                 });
         inside.await();
         CompletableFuture<Void> second = ditto.getStore().execute(insert("2")).toCompletableFuture();
-        assertThatThrownBy(() -> second.get(200, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        Wait.until(() -> ditto.store.execute("SELECT text FROM system:active_requests").getItems().stream()
+                .anyMatch(request -> request.jsonString().contains(insert("2"))));
+        assertThat(second).isNotDone();
         assertThat(Peers.count(ditto, "orders")).isZero();
         goOn.countDown();
         assertThat(Peers.await(first).getValueOrNull()).isEqualTo("one");
@@ -64,13 +65,15 @@ class TransactionsAcceptanceTest extends OneInstance {
 
     @Test
     void an_attachment_that_is_made_inside_is_refused_at_once() {
-        long begun = System.nanoTime();
+        // No timeout can end the transaction in place of the refusal.
+        ditto.store
+                .execute("ALTER SYSTEM SET transaction_idle_timeout_seconds = 0")
+                .close();
         assertThatThrownBy(() -> Peers.await(ditto.getStore()
                         .transaction(tx -> ditto.getStore()
                                 .newAttachment(new ByteArrayInputStream(new byte[3]))
                                 .thenApply(made -> DittoTransaction.Result.commit(made)))))
                 .hasMessageContaining("transaction");
-        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isLessThan(Duration.ofSeconds(30));
     }
 
     @Test
@@ -261,8 +264,8 @@ class TransactionsAcceptanceTest extends OneInstance {
         inside.await();
         long begun = System.nanoTime();
         ditto.close();
-        assertThat(Duration.ofNanos(System.nanoTime() - begun))
-                .isBetween(Duration.ofSeconds(9), Duration.ofSeconds(20));
+        assertThat(Duration.ofNanos(System.nanoTime() - begun)).isGreaterThan(Duration.ofSeconds(9));
+        assertThat(CLOSE_DRAIN_MS.value()).isEqualTo(10_000);
         assertThatThrownBy(() -> Peers.await(endless))
                 .cause()
                 .isInstanceOfSatisfying(

@@ -3,6 +3,7 @@ package io.ibid.legacy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
+import io.ibid.Markers;
 import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -192,7 +193,8 @@ class LiveQueryTest {
         assertThat(next().documents()).isEmpty();
         cars.upsert(Map.of("_id", 1));
         cars.upsert(Map.of("_id", 2));
-        assertThat(calls.poll(300, TimeUnit.MILLISECONDS)).isNull();
+        Markers.awaitObserver(ditto, "SELECT * FROM cars");
+        assertThat(calls).isEmpty();
         DittoSignalNextCallback signal = signals.remove();
         signal.signalNext();
         signal.signalNext();
@@ -202,7 +204,8 @@ class LiveQueryTest {
         live.stop();
         signals.remove().signalNext();
         cars.upsert(Map.of("_id", 3));
-        assertThat(calls.poll(300, TimeUnit.MILLISECONDS)).isNull();
+        Markers.awaitObserver(ditto, "SELECT * FROM cars");
+        assertThat(calls).isEmpty();
         assertThat(live.isStopped()).isTrue();
     }
 

@@ -41,10 +41,10 @@ final class PeerProcess implements AutoCloseable {
 
     void launch() {
         var command = io.ibid.testkit.Command.java("-ea", "-Xmx" + heapMib + "m", "-XX:+ExitOnOutOfMemoryError")
-.arguments("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+DisplayVMOutputToStderr")
-.arguments("-XX:+HeapDumpOnOutOfMemoryError", "-XX:HeapDumpPath=" + folder + ".hprof")
-.arguments("-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile"))
-.arguments("-cp", classPath(), App.class.getName());
+                .arguments("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+DisplayVMOutputToStderr")
+                .arguments("-XX:+HeapDumpOnOutOfMemoryError", "-XX:HeapDumpPath=" + folder + ".hprof")
+                .arguments("-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile"))
+                .arguments("-cp", classPath(), App.class.getName());
         try {
             process = command.errorsTo(ProcessBuilder.Redirect.appendTo(log.toFile()))
                     .start();

@@ -115,6 +115,7 @@ class GuidePatternsTest {
     @Tag("slow")
     void sync_info_is_observed_every_half_second() throws Exception {
         String remote = connectRemotePeer();
+        long begunNs = System.nanoTime();
         List<Long> calls = new CopyOnWriteArrayList<>();
         DittoObserver observer = ditto.store.registerObserver("SELECT * FROM system:data_sync_info", (result) -> {
             calls.add(System.nanoTime());
@@ -127,9 +128,9 @@ class GuidePatternsTest {
                 }
             }
         });
-        Thread.sleep(3_200);
+        Wait.until(() -> calls.size() >= 5);
         observer.close();
-        assertThat(calls).hasSizeBetween(4, 9);
+        assertThat(calls.size()).isLessThanOrEqualTo(3 + (int) ((System.nanoTime() - begunNs) / 500_000_000));
         assertThat(printed.toString(StandardCharsets.UTF_8).lines())
                 .hasSizeGreaterThan(3)
                 .containsOnly("Peer " + remote + ": Connected");

@@ -27,9 +27,15 @@ final class EmbeddingTest {
     }
 
     private List<String> runApplication(String... options) throws Exception {
-// Not Command.java: the options are all that the application may need.
-return Command.of(Command.JDK.resolve("bin/java")).arguments((Object[]) options).arguments("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")).arguments(Application.class.getName(), folder.resolve("server")).output().lines().toList();
-}
+        // Not Command.java: the options are all that the application may need.
+        return Command.of(Command.JDK.resolve("bin/java"))
+                .arguments((Object[]) options)
+                .arguments("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path"))
+                .arguments(Application.class.getName(), folder.resolve("server"))
+                .output()
+                .lines()
+                .toList();
+    }
 
     static final class Application {
         private Application() {}

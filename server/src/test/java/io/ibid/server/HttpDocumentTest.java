@@ -48,6 +48,6 @@ final class HttpDocumentTest {
     }
 
     private static String run(String command) throws IOException, InterruptedException {
-return Command.shell(command).with("KEY", RealServer.KEY).run().output();
-}
+        return Command.shell(command).with("KEY", RealServer.KEY).run().output();
+    }
 }

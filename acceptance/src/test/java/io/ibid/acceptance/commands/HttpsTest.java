@@ -42,8 +42,8 @@ class HttpsTest {
     }
 
     private String sh(String command) throws IOException, InterruptedException {
-return Command.shell(command).in(folder).output();
-}
+        return Command.shell(command).in(folder).output();
+    }
 
     /** Writes {@code key.pem}, and {@code chain.pem} with a certificate for localhost and the intermediate one. */
     private void issue(String name, String writeKey) throws Exception {

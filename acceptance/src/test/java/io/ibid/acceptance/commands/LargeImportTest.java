@@ -21,7 +21,6 @@ class LargeImportTest {
     @TempDir
     private Path folder;
 
-
     private Command.Result importFile(Path file) throws IOException, InterruptedException {
         List<String> command = Launched.ibid("-Xmx" + HEAP_MB + "m", "-Dibid.progress=true");
         command.addAll(List.of(

@@ -30,8 +30,14 @@ class LauncherTest {
     private Ended run(Map<String, String> environment, Path launcher, String... arguments)
             throws IOException, InterruptedException {
         Path err = folder.resolve("err");
-Command.Result result = Command.of("bash", "--norc", launcher).arguments((Object[]) arguments).in(folder).without("HOME").with(environment).errorsTo(err).run();
-return new Ended(result.code(), result.output(), Files.readString(err));
+        Command.Result result = Command.of("bash", "--norc", launcher)
+                .arguments((Object[]) arguments)
+                .in(folder)
+                .without("HOME")
+                .with(environment)
+                .errorsTo(err)
+                .run();
+        return new Ended(result.code(), result.output(), Files.readString(err));
     }
 
     private static Path launcher() {

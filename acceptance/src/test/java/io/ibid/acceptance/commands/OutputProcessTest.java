@@ -29,8 +29,7 @@ class OutputProcessTest {
         command.addAll(Launched.ibid("-Xmx64m", "-XX:+UseSerialGC"));
         command.addAll(
                 List.of("dql", "SELECT 1", "--data", folder.resolve("data").toString()));
-        int code =
-                Command.of(command).errorsTo(err).start().waitFor();
+        int code = Command.of(command).errorsTo(err).start().waitFor();
         return new Ended(code, Files.readString(err));
     }
 

@@ -45,8 +45,7 @@ class ServeProcessTest {
     private Process start(String... arguments) throws IOException {
         List<String> command = Launched.ibid("-Xmx256m", "-XX:+UseSerialGC");
         command.addAll(List.of(arguments));
-        Process process = Command.of(command).errorsTo(folder.resolve("err"))
-                .start();
+        Process process = Command.of(command).errorsTo(folder.resolve("err")).start();
         started.add(process);
         return process;
     }

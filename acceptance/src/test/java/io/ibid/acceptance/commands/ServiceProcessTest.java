@@ -52,7 +52,10 @@ class ServiceProcessTest {
                 """);
         List<String> command = Launched.ibid("-Xmx256m", "-XX:+UseSerialGC");
         command.addAll(List.of("serve", "--config", config.toString()));
-        Process server = Command.of(command).with("IBID_LOG_FORMAT", "json").errorsTo(folder.resolve("log")).start();
+        Process server = Command.of(command)
+                .with("IBID_LOG_FORMAT", "json")
+                .errorsTo(folder.resolve("log"))
+                .start();
         try {
             String url = String.valueOf(server.inputReader().readLine()).replaceFirst("ready http=(\\S+) .*", "$1");
             assertThat(run(url, "dql", "SHOW tombstone_ttl_hours")).contains("99");

@@ -25,8 +25,8 @@ class ShellProcessTest {
         command.addAll(List.of("shell", "--data", folder.resolve("data").toString()));
         command.addAll(List.of(options));
         Path err = folder.resolve("err");
-Command.Result result = Command.of(command).reading(input).errorsTo(err).run();
-return new Ended(result.code(), result.output(), Files.readString(err));
+        Command.Result result = Command.of(command).reading(input).errorsTo(err).run();
+        return new Ended(result.code(), result.output(), Files.readString(err));
     }
 
     @Test

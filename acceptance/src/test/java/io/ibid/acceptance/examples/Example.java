@@ -21,7 +21,6 @@ final class Example implements AutoCloseable {
     static final Map<String, String> ENVIRONMENT =
             Map.of("CLASSPATH", Launched.CLASS_PATH, InterfaceFilter.VARIABLE, "loopback");
 
-
     private final Process process;
     private final OutputStream in;
     private final Path out;
@@ -50,7 +49,8 @@ final class Example implements AutoCloseable {
 
     static Example start(List<String> command, Path folder) throws IOException {
         Path out = Files.createTempFile(folder, "example-", ".out");
-        Process process = Command.of(command).in(folder).with(ENVIRONMENT).outputTo(out).start();
+        Process process =
+                Command.of(command).in(folder).with(ENVIRONMENT).outputTo(out).start();
         return new Example(process, out);
     }
 

@@ -71,7 +71,10 @@ final class Tmux implements AutoCloseable {
 
     private String run(List<String> arguments, Map<String, String> environment)
             throws IOException, InterruptedException {
-        return Command.of("tmux", "-S", socket(), "-f", "/dev/null").arguments(arguments.toArray()).with(environment).output();
+        return Command.of("tmux", "-S", socket(), "-f", "/dev/null")
+                .arguments(arguments.toArray())
+                .with(environment)
+                .output();
     }
 
     private void end() {

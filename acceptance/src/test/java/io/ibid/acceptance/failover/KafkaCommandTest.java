@@ -92,8 +92,7 @@ class KafkaCommandTest {
     private Process start() throws IOException {
         List<String> command = Launched.ibid("-Xmx64m", "-XX:+UseSerialGC");
         command.addAll(List.of("kafka", "--data", data()));
-        started.add(Command.of(command).errorsTo(folder.resolve("stderr"))
-                .start());
+        started.add(Command.of(command).errorsTo(folder.resolve("stderr")).start());
         return started.getLast();
     }
 

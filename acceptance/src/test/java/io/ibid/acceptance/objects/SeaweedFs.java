@@ -87,7 +87,12 @@ public final class SeaweedFs implements AutoCloseable {
             command.add("-" + part + ".port=" + unused.next());
             command.add("-" + part + ".port.grpc=" + unused.next());
         }
-        Process process = Command.of(command).in(home).withoutVariables().with("HOME", home).outputTo(home.resolve("log")).start();
+        Process process = Command.of(command)
+                .in(home)
+                .withoutVariables()
+                .with("HOME", home)
+                .outputTo(home.resolve("log"))
+                .start();
         return new SeaweedFs(process, ports);
     }
 

@@ -136,9 +136,10 @@ class MetricsTest {
         String promtool = String.valueOf(Programs.require("promtool"));
         for (String key : List.of(server.key("demo", "read"), KEY)) {
             String scraped = server.get("/metrics", key).body();
-assertThat(scraped).contains("# TYPE ibid_server_commits_total counter");
+            assertThat(scraped).contains("# TYPE ibid_server_commits_total counter");
 
-assertThat(Command.of(promtool, "check", "metrics").reading(scraped).output()).isEmpty();
+            assertThat(Command.of(promtool, "check", "metrics").reading(scraped).output())
+                    .isEmpty();
         }
     }
 

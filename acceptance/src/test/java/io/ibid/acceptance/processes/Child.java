@@ -24,7 +24,6 @@ import java.util.regex.Pattern;
 public final class Child implements AutoCloseable {
     public static final String API_KEY = "key-of-the-process-tests";
 
-
     private static final Pattern READY = Pattern.compile("ready http=(\\S+)(?: peer=(\\S+))? database=\\S+");
 
     private final String name;
@@ -115,8 +114,8 @@ public final class Child implements AutoCloseable {
             throws IOException {
         Path log = Files.createTempFile(folder, name + "-", ".log");
         List<String> command = command(arguments);
-change.accept(command);
-Process process = Command.of(command).with(environment).errorsTo(log).start();
+        change.accept(command);
+        Process process = Command.of(command).with(environment).errorsTo(log).start();
         try {
             BufferedReader out = process.inputReader(StandardCharsets.UTF_8);
             String line = String.valueOf(out.readLine());
@@ -136,8 +135,8 @@ Process process = Command.of(command).with(environment).errorsTo(log).start();
     /** Runs a command to its end. */
     public static Ended run(Path folder, String... arguments) throws IOException, InterruptedException {
         Path err = Files.createTempFile(folder, "run-", ".err");
-Command.Result result = Command.of(command(arguments)).errorsTo(err).run();
-return new Ended(result.code(), result.output(), Files.readString(err));
+        Command.Result result = Command.of(command(arguments)).errorsTo(err).run();
+        return new Ended(result.code(), result.output(), Files.readString(err));
     }
 
     private static List<String> command(String... arguments) {

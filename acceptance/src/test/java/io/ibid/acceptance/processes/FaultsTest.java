@@ -174,7 +174,8 @@ class FaultsTest {
                 team.awaitCount(full, "SELECT * FROM system:sync_diagnosis WHERE cause = 'storage_failed'", 1);
                 assertThat(ids(server)).as("the server is not concerned").contains("theirs-29");
 
-                Command.of(Programs.require("prlimit"), "--pid=" + full.pid(), "--fsize=unlimited:").output();
+                Command.of(Programs.require("prlimit"), "--pid=" + full.pid(), "--fsize=unlimited:")
+                        .output();
                 team.awaitCount(full, "SELECT _id FROM " + THINGS, acknowledged.size() + 30);
             }
             try (Child again = Child.start("again", folder, arguments)) {

@@ -48,7 +48,6 @@ class LongExportTest {
             Path file = folder.resolve("long.jsonl");
             Child.Ended export = Child.run(
                     folder,
-                    
                     "export",
                     file.toString(),
                     "--collection",

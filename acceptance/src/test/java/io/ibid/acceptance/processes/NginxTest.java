@@ -47,7 +47,8 @@ class NginxTest {
         String url = "https://127.0.0.1:" + port;
         try (Child server = start("serve", "--peer=127.0.0.1:0", "--trusted-proxy=127.0.0.1", "--max-body=64KiB")) {
             Files.writeString(folder.resolve("nginx.conf"), configuration(port, url(server)));
-            Process nginx = Command.of(nginxProgram, "-p", folder, "-c", "nginx.conf", "-e", "stderr").outputTo(folder.resolve("nginx.log"))
+            Process nginx = Command.of(nginxProgram, "-p", folder, "-c", "nginx.conf", "-e", "stderr")
+                    .outputTo(folder.resolve("nginx.log"))
                     .start();
             try (Child device = start(
                     "peer",
@@ -158,8 +159,7 @@ class NginxTest {
     }
 
     private Process shell(String command) throws IOException {
-        return Command.shell(command).in(folder)
-                .start();
+        return Command.shell(command).in(folder).start();
     }
 
     private String sh(String command) throws IOException, InterruptedException {

@@ -15,7 +15,7 @@ class ReplayTest {
     private Path folder;
 
     private List<String> traceHashes() throws Exception {
-        Child.Ended ended = Child.run(folder,  "simulate", "--seeds", "1..20", "--peers", "3");
+        Child.Ended ended = Child.run(folder, "simulate", "--seeds", "1..20", "--peers", "3");
         assertThat(ended.code()).as(ended.err()).isZero();
         return ended.out().lines().filter(line -> line.contains(", trace ")).toList();
     }

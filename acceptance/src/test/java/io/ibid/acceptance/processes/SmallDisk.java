@@ -28,7 +28,6 @@ final class SmallDisk implements AutoCloseable {
                         "mount -t tmpfs -o size=\"$1\"m small \"$0\" && echo ready && exec cat",
                         mountPoint.toString(),
                         String.valueOf(megabytes))
-                
                 .start();
         String line = holder.inputReader(StandardCharsets.UTF_8).readLine();
         assumeTrue("ready".equals(line), "cannot mount a file system: " + line);

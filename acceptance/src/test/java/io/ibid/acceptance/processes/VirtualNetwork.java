@@ -34,9 +34,9 @@ final class VirtualNetwork implements AutoCloseable {
     /** A new host that has only loopback. */
     Host host() throws IOException, InterruptedException {
         // The namespace lives as long as cat, which ends with this JVM at the latest.
-        Process holder = Command.of(unshare, "--net", "sh", "-c", "echo ready; exec cat")
-                
-                .start();
+        Process holder =
+                Command.of(unshare, "--net", "sh", "-c", "echo ready; exec cat").start();
+
         processes.push(holder);
         String line = holder.inputReader().readLine();
         assumeTrue("ready".equals(line), "cannot create a network namespace: " + line);
@@ -61,9 +61,8 @@ final class VirtualNetwork implements AutoCloseable {
 
         /** Starts a process that ends with the network. */
         Process start(List<String> command) throws IOException {
-            Process process = Command.of(command(command))
-                    
-                    .start();
+            Process process = Command.of(command(command)).start();
+
             processes.push(process);
             return process;
         }

@@ -165,6 +165,14 @@ class SecuredKafkaTest {
     }
 
     private static Process java(String... arguments) throws IOException {
-        return Command.java("-Xmx512m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", KafkaJars.find().classPath()).arguments((Object[]) arguments).outputTo(root.resolve("broker.log")).start();
+        return Command.java(
+                        "-Xmx512m",
+                        "-XX:TieredStopAtLevel=1",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        KafkaJars.find().classPath())
+                .arguments((Object[]) arguments)
+                .outputTo(root.resolve("broker.log"))
+                .start();
     }
 }

@@ -3,6 +3,8 @@ package io.ibid.core.query;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.QueryException;
+import io.ibid.testkit.ProcessorTime;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -56,7 +58,7 @@ final class Fuzzer {
     }
 
     private static @Nullable String fault(Subject subject, String text) {
-        long start = System.nanoTime();
+        Duration before = ProcessorTime.used();
         try {
             subject.run(text);
         } catch (QueryException refused) {
@@ -71,7 +73,7 @@ final class Fuzzer {
         } catch (RuntimeException | StackOverflowError | OutOfMemoryError | AssertionError broken) {
             return "not an error of ours: " + broken;
         }
-        long milliseconds = (System.nanoTime() - start) / 1_000_000;
+        long milliseconds = ProcessorTime.used().minus(before).toMillis();
         return milliseconds > MILLISECONDS_MAX ? "it took " + milliseconds + " ms" : null;
     }
 

@@ -15,9 +15,9 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.ProcessorTime;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -172,7 +172,7 @@ class LimitsTest {
                 "'" + text + "' SIMILAR TO '(a*)*b'",
                 "regexp_like('" + text + "', '^(a+)+$b')",
                 "regexp_like('" + text + "', '(a|aa)+$x')")) {
-            Assertions.assertTimeoutPreemptively(
+            ProcessorTime.atMost(
                     Duration.ofSeconds(20),
                     () -> assertThat(dql.value(condition)).isEqualTo("false"));
         }
@@ -180,7 +180,7 @@ class LimitsTest {
 
     @Test
     void texts_that_nearly_fit_everywhere_are_searched_in_no_time() {
-        Assertions.assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+        ProcessorTime.atMost(Duration.ofSeconds(20), () -> {
             String nearly = "repeat('a', 200000), repeat('a', 100000) || 'b'";
             assertThat(dql.run("SELECT contains(" + nearly + ") AS r")).isEqualTo("{\"r\":false}");
             assertThat(dql.run("SELECT array_length(split(" + nearly + ")) AS r"))
@@ -204,7 +204,7 @@ class LimitsTest {
                 expression = "ANY v" + i + " IN [[" + below + "," + below + "]] SATISFIES " + expression + " END";
             }
             String statement = "SELECT ANY v0 IN ['x'] SATISFIES " + expression + " END AS r";
-            Assertions.assertTimeoutPreemptively(
+            ProcessorTime.atMost(
                     Duration.ofSeconds(20),
                     () -> assertThat(dql.error(statement)).contains("needs more memory than a statement may use"));
         }
@@ -219,7 +219,7 @@ class LimitsTest {
             statement.append(", MISSING f").append(i);
         }
         dql.with("wide", document.append("}]").toString());
-        Assertions.assertTimeoutPreemptively(
+        ProcessorTime.atMost(
                 Duration.ofSeconds(20),
                 () -> assertThat(dql.run(statement.append(" FROM wide").toString()))
                         .isEqualTo("{\"_id\":\"a\"}"));
@@ -235,7 +235,7 @@ class LimitsTest {
                 statement.append(condition.replace("%d", Integer.toString(i)));
             }
             statement.append("n = -1");
-            Assertions.assertTimeoutPreemptively(
+            ProcessorTime.atMost(
                     Duration.ofSeconds(20),
                     () -> assertThat(dql.run(statement.toString())).isEmpty());
         }
@@ -243,7 +243,7 @@ class LimitsTest {
 
     @Test
     void patterns_that_would_compile_to_giants_are_refused() {
-        Assertions.assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+        ProcessorTime.atMost(Duration.ofSeconds(20), () -> {
             assertThat(dql.error("SELECT regexp_like('a', '((a{1000}){1000}){1000}')"))
                     .contains("invalid pattern");
             assertThat(dql.error("SELECT regexp_like('a', '(?:[^]{x]{9}\\\\{5\\\\pL{90}\\\\x{10FFFF}{100}){5}')"))
@@ -259,7 +259,7 @@ class LimitsTest {
     @Test
     void giant_numbers_take_linear_time() {
         int digits = 1_000_000;
-        Assertions.assertTimeoutPreemptively(Duration.ofSeconds(5), () -> {
+        ProcessorTime.atMost(Duration.ofSeconds(5), () -> {
             assertThat(dql.error("SELECT " + "9".repeat(digits))).contains("the number is out of range");
             assertThat(dql.error("SELECT 0x" + "F".repeat(digits))).contains("at most 64 bits");
             assertThat(dql.value("0x" + "0".repeat(digits) + "fF")).isEqualTo("255");
@@ -299,7 +299,7 @@ class LimitsTest {
                 StatementOptions.FLEXIBLE,
                 Value.Struct.EMPTY);
         Row row = StructRow.of(Value.Struct.builder().put("_id", Value.of("1")).build(), Typing.FLEXIBLE);
-        Assertions.assertTimeoutPreemptively(
+        ProcessorTime.atMost(
                 Duration.ofSeconds(20), () -> assertThat(query.matches(row)).isFalse());
     }
 

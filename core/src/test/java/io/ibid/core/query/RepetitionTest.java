@@ -3,10 +3,10 @@ package io.ibid.core.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.testkit.ProcessorTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
@@ -72,8 +72,8 @@ class RepetitionTest {
     @TestFactory
     Stream<DynamicTest> no_statement_takes_time_by_the_square_of_its_parts() {
         return SHAPES.stream()
-                .map(shape -> DynamicTest.dynamicTest(
-                        shape, () -> Assertions.assertTimeoutPreemptively(LIMIT, () -> run(statement(shape)))));
+                .map(shape ->
+                        DynamicTest.dynamicTest(shape, () -> ProcessorTime.atMost(LIMIT, () -> run(statement(shape)))));
     }
 
     private static String statement(String shape) {

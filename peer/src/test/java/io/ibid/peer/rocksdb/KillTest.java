@@ -56,7 +56,9 @@ final class KillTest {
 
     /** Returns the newest batch that the child said to be durable. */
     private int writeUntilKilled(int millis) throws IOException, InterruptedException {
-        Process child = Command.java(Writer.class, "-XX:TieredStopAtLevel=1").arguments(folder).errorsTo(ProcessBuilder.Redirect.DISCARD)
+        Process child = Command.java(Writer.class, "-XX:TieredStopAtLevel=1")
+                .arguments(folder)
+                .errorsTo(ProcessBuilder.Redirect.DISCARD)
                 .start();
         int newest = 0;
         try (BufferedReader lines = child.inputReader(StandardCharsets.US_ASCII)) {

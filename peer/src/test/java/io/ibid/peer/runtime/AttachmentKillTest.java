@@ -62,7 +62,9 @@ final class AttachmentKillTest {
 
     /** The seeds and ids that the child said to be durable. */
     private List<String> takeInUntilKilled(int millis) throws IOException, InterruptedException {
-        Process child = Command.java(Taker.class, "-XX:TieredStopAtLevel=1", "-Dibid.log=ERROR").arguments(folder).errorsTo(ProcessBuilder.Redirect.DISCARD)
+        Process child = Command.java(Taker.class, "-XX:TieredStopAtLevel=1", "-Dibid.log=ERROR")
+                .arguments(folder)
+                .errorsTo(ProcessBuilder.Redirect.DISCARD)
                 .start();
         List<String> said = new ArrayList<>();
         try (BufferedReader lines = child.inputReader(StandardCharsets.US_ASCII)) {

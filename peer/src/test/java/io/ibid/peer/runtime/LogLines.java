@@ -3,14 +3,17 @@ package io.ibid.peer.runtime;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.ibid.peer.logging.LogRouter;
 import io.ibid.testkit.Wait;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** What was logged by one part of the program since this was made. */
 public final class LogLines implements AutoCloseable {
     private final Logger logger;
+    private Runnable restoreLevels = () -> {};
     private final List<String> lines = new CopyOnWriteArrayList<>();
     private final AppenderBase<ILoggingEvent> appender = new AppenderBase<>() {
         @Override
@@ -24,6 +27,17 @@ public final class LogLines implements AutoCloseable {
         appender.setContext(logger.getLoggerContext());
         appender.start();
         logger.addAppender(appender);
+    }
+
+    /** Also collects debug lines, until it is closed. */
+    public LogLines withDebug() {
+        logger.setLevel(ch.qos.logback.classic.Level.DEBUG);
+        LogRouter.INSTANCE.setMinimum(Level.DEBUG);
+        restoreLevels = () -> {
+            logger.setLevel(null);
+            LogRouter.INSTANCE.setMinimum(Level.INFO);
+        };
+        return this;
     }
 
     /** Level and text of each line. */
@@ -41,5 +55,6 @@ public final class LogLines implements AutoCloseable {
     @Override
     public void close() {
         logger.detachAppender(appender);
+        restoreLevels.run();
     }
 }

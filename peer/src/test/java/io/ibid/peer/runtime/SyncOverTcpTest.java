@@ -102,7 +102,9 @@ class SyncOverTcpTest {
             one.sync().start(List.of(LOOPBACK), List.of());
             other.sync().start(List.of(), one.sync().listening());
             execute(one, "INSERT INTO c DOCUMENTS ({'_id': 1})");
-            Thread.sleep(500);
+            other.subscribe("SELECT * FROM markers", Value.Struct.EMPTY);
+            execute(one, "INSERT INTO markers DOCUMENTS ({'_id': 1})");
+            Wait.until(() -> !rows(other, "SELECT * FROM markers").isEmpty());
             assertThat(rows(other, "SELECT * FROM c")).isEmpty();
         }
     }

@@ -73,14 +73,17 @@ class TourTest {
             here.execute("INSERT INTO cars DOCUMENTS ({'_id': 'before'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
                     .close();
             assertThat(first.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            Wait.until(() -> arrived.getCount() < 2);
             awaitQuiet();
-
             Footprints.clear();
             here.execute("INSERT INTO cars DOCUMENTS ({'_id': 'blue'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
                     .close();
             assertThat(arrived.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
-            awaitQuiet();
+            Wait.untilAsserted(this::assertEveryStopWasPassed);
         }
+    }
+
+    private void assertEveryStopWasPassed() throws Exception {
         List<String> walked = Footprints.all();
         int at = 0;
         for (Stop stop : stops()) {

@@ -89,7 +89,9 @@ class ConnectionFailureTest {
     private void assertReportedOnce(OpenDatabase device, String cause) throws InterruptedException {
         Wait.until(() -> !warnings("cannot connect").isEmpty()
                 && device.sync().remotePeers().toString().contains("last_error"));
-        Thread.sleep(200);
+        try (LogLines dialer = new LogLines("io.ibid.core.sync.connection.Dialer").withDebug()) {
+            dialer.await("-> BackingOff", 2);
+        }
         assertThat(warnings("cannot connect")).singleElement().asString().contains(cause);
         Wait.until(() -> device.sync().remotePeers().toString().contains(cause));
         Value.Struct row = device.sync().remotePeers().getFirst();

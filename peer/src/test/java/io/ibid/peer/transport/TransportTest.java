@@ -278,7 +278,8 @@ class TransportTest {
                     throw new UncheckedIOException(closed);
                 }
             });
-            writer.join(Duration.ofMillis(500));
+            Wait.until(() -> link.receivedBytes() >= megabyte.length && writer.getState() == Thread.State.WAITING);
+            writer.join(Duration.ofMillis(500)); // a reader that had not stopped would take the rest
             assertThat(writer.isAlive()).isTrue();
             assertThat(link.receivedBytes()).isLessThan(8L << 20);
             release.countDown();

@@ -71,6 +71,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -360,19 +361,27 @@ class TransportThresholdTest {
 
     private void renewalsBackOffUpToABound() throws InterruptedException {
         Login halfOver = new Login("j", "u", null, null, true, "", Login.Lifetime.of(3_600_000, 1_000_000));
-        for (long boundMs : new long[] {10, 60_000}) {
-            try (Tuning.Scope scope =
-                    production.with(LOGIN_RENEWAL_BACKOFF_MS, boundMs).install()) {
-                Semaphore requests = new Semaphore(0);
-                LoginRenewal renewal = new LoginRenewal("renewal", () -> halfOver, left -> requests.release());
-                renewal.start();
-                requests.acquire(boundMs == 10 ? 5 : 1);
-                if (boundMs > 10) {
-                    assertThat(requests.tryAcquire(100, TimeUnit.MILLISECONDS)).isFalse();
-                }
-                renewal.stop();
-            }
+        Semaphore slowRequests = new Semaphore(0);
+        AtomicReference<Thread> slowThread = new AtomicReference<>();
+        LoginRenewal slow = new LoginRenewal("slow", () -> halfOver, left -> {
+            slowThread.set(Thread.currentThread());
+            slowRequests.release();
+        });
+        try (Tuning.Scope scope =
+                production.with(LOGIN_RENEWAL_BACKOFF_MS, 60_000).install()) {
+            slow.start();
+            slowRequests.acquire();
+            Wait.until(slowThread.get()::getState, Thread.State.TIMED_WAITING::equals);
         }
+        try (Tuning.Scope scope = production.with(LOGIN_RENEWAL_BACKOFF_MS, 10).install()) {
+            Semaphore requests = new Semaphore(0);
+            LoginRenewal quick = new LoginRenewal("quick", () -> halfOver, left -> requests.release());
+            quick.start();
+            requests.acquire(10);
+            quick.stop();
+        }
+        slow.stop();
+        assertThat(slowRequests.availablePermits()).isZero();
     }
 
     private void anExpirationHandlerThatHangsIsGivenUp() throws InterruptedException {

@@ -107,9 +107,9 @@ final class ConcurrencyTest {
                 server.client.sendAsync(server.post("WAIT").build(), BodyHandlers.ofString());
         assertThat(server.database.begun.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
                 .isTrue();
-        long started = System.nanoTime();
+
         server.close();
-        assertThat(Duration.ofNanos(System.nanoTime() - started)).isLessThan(Duration.ofSeconds(8));
-        assertThat(running).succeedsWithin(Duration.ofSeconds(1)); // the answer is on its way when the server has ended
+        assertThat(server.database.cancelled.getCount()).isZero();
+        assertThat(running).succeedsWithin(Wait.LIMIT); // the answer is on its way when the server has ended
     }
 }

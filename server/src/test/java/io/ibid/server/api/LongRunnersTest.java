@@ -1,9 +1,11 @@
 package io.ibid.server.api;
 
+import static io.ibid.core.threshold.ServerThreshold.HTTP_SHORT_SCAN_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.threshold.Tuning;
+import io.ibid.testkit.Wait;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class LongRunnersTest {
@@ -12,11 +14,12 @@ final class LongRunnersTest {
     private final LongRunners longRunners = new LongRunners(PROCESSORS);
 
     @Test
-    void a_short_statement_runs_beside_a_long_one() throws InterruptedException {
-        try (LongRunners.Pace scan = longRunners.begin()) {
-            Thread.sleep(30);
+    void a_short_statement_runs_beside_a_long_one() {
+        try (Tuning.Scope allAreLong = longAfterMs(0);
+                LongRunners.Pace scan = longRunners.begin()) {
             scan.keep();
-            try (LongRunners.Pace lookup = longRunners.begin()) {
+            try (Tuning.Scope allAreShort = longAfterMs(Wait.LIMIT_MS);
+                    LongRunners.Pace lookup = longRunners.begin()) {
                 lookup.keep(); // would wait for ever if it needed a permit
             }
         }
@@ -25,28 +28,29 @@ final class LongRunnersTest {
     @Test
     void long_statements_take_turns() throws InterruptedException {
         CountDownLatch second = new CountDownLatch(1);
-        try (LongRunners.Pace first = longRunners.begin()) {
-            Thread.sleep(30);
+        try (Tuning.Scope allAreLong = longAfterMs(0);
+                LongRunners.Pace first = longRunners.begin()) {
             first.keep();
             Thread other = Thread.ofPlatform().start(() -> runLong(second));
-            assertThat(second.await(100, TimeUnit.MILLISECONDS)).isFalse();
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(5);
-            while (second.getCount() > 0 && System.nanoTime() < end) {
-                Thread.sleep(20);
+            Wait.until(other::getState, state -> state == Thread.State.WAITING || state == Thread.State.TERMINATED);
+            assertThat(second.getCount()).isOne();
+
+            Wait.until(() -> {
                 first.keep(); // after a while this gives the permit to the other one
-            }
-            assertThat(second.getCount()).isZero();
+                return second.getCount() == 0;
+            });
             other.join();
         }
     }
 
     private void runLong(CountDownLatch permitted) {
         try (LongRunners.Pace pace = longRunners.begin()) {
-            Thread.sleep(30);
             pace.keep();
             permitted.countDown();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
         }
+    }
+
+    private static Tuning.Scope longAfterMs(long ms) {
+        return Tuning.production().with(HTTP_SHORT_SCAN_MS, ms).install();
     }
 }

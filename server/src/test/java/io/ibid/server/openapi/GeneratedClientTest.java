@@ -70,9 +70,15 @@ final class GeneratedClientTest {
 
     /** Runs a program of this JDK, and returns its output. */
     private String run(String program, List<String> arguments) throws IOException, InterruptedException {
-Path errors = directory.resolve("stderr");
-Command.Result result = Command.of(Command.JDK.resolve("bin").resolve(program)).arguments(arguments.toArray()).in(directory).errorsTo(errors).run();
-assertThat(result.code()).as("%s:%n%s%s", program, result.output(), Files.readString(errors)).isZero();
-return result.output();
-}
+        Path errors = directory.resolve("stderr");
+        Command.Result result = Command.of(Command.JDK.resolve("bin").resolve(program))
+                .arguments(arguments.toArray())
+                .in(directory)
+                .errorsTo(errors)
+                .run();
+        assertThat(result.code())
+                .as("%s:%n%s%s", program, result.output(), Files.readString(errors))
+                .isZero();
+        return result.output();
+    }
 }

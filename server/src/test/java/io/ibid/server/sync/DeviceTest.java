@@ -73,9 +73,13 @@ class DeviceTest {
     }
 
     private Ditto app() {
+        return app("app");
+    }
+
+    private Ditto app(String name) {
         Ditto ditto = DittoFactory.create(new DittoConfig.Builder("tasks")
                 .serverConnect("http://127.0.0.1:" + port)
-                .persistenceDirectory(directory.resolve("app"))
+                .persistenceDirectory(directory.resolve(name))
                 .build());
         ditto.getAuth().setExpirationHandler((instance, left) -> {
             asked.add(left);
@@ -112,13 +116,13 @@ class DeviceTest {
             Wait.until(() -> atServer(query).contains("\"metadata\":{\"shop\":8}"));
             ditto.smallPeerInfo.setSyncScope(DittoSmallPeerInfoSyncScope.LocalPeerOnly);
             ditto.smallPeerInfo.setMetadata(Map.of("shop", 10));
-            Thread.sleep(2_000);
+            awaitReportOfAnotherDevice("second");
             assertThat(atServer(query)).contains("\"shop\":8");
             ditto.smallPeerInfo.setSyncScope(DittoSmallPeerInfoSyncScope.BigPeerOnly);
             Wait.until(() -> atServer(query).contains("\"shop\":10"));
             ditto.smallPeerInfo.setEnabled(false);
             ditto.smallPeerInfo.setMetadata(Map.of("shop", 9));
-            Thread.sleep(2_000);
+            awaitReportOfAnotherDevice("third");
             assertThat(atServer(query)).contains("\"shop\":10");
             assertThat(atServer("SELECT name FROM system:collections")).doesNotContain("small_peer_info");
         }
@@ -207,5 +211,14 @@ class DeviceTest {
         return DittoFactory.create(new DittoConfig.Builder("tasks")
                 .persistenceDirectory(directory.resolve(name))
                 .build());
+    }
+
+    /** A device that starts now reports later than one that is connected would. */
+    private void awaitReportOfAnotherDevice(String name) throws Exception {
+        try (Ditto other = app(name)) {
+            other.setDeviceName(name);
+            other.getSync().start();
+            Wait.until(() -> atServer("SELECT device_name FROM __small_peer_info"), names -> names.contains(name));
+        }
     }
 }

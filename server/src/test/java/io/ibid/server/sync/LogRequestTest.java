@@ -27,6 +27,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -204,7 +205,15 @@ class LogRequestTest {
         Value.Struct answered = logs(peer);
         try (Ditto ditto = appBesideServer("app")) {
             assertThat(key(ditto)).isEqualTo(peer);
-            Thread.sleep(3_000); // its document is written every second
+            for (int report = 1; report <= 2; report++) {
+                ditto.smallPeerInfo.setMetadata(Map.of("report", report));
+                String query = "SELECT * FROM __small_peer_info WHERE metadata.report = " + report;
+                Wait.until(() -> {
+                    try (Execution found = server.execute(query, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+                        return found.next() != null;
+                    }
+                });
+            }
             assertThat(logs(peer)).isEqualTo(answered);
         }
         assertThat(directory.resolve("app/ditto_logs")).isDirectoryNotContaining("glob:**archive*");

@@ -143,7 +143,14 @@ class ServerAppTest {
             assertThat(refusal).isInstanceOf(DittoException.AuthenticationException.class);
             assertThat(refusal.getCode()).isEqualTo("authentication/failed-to-authenticate");
             assertThat(refusal).hasMessageContaining("the token does not match the server's --dev-token");
-            Thread.sleep(500);
+            try (Ditto later = app("later")) {
+                later.getAuth()
+                        .setExpirationHandler((it, left) -> it.getAuth()
+                                .login("token", DittoAuthenticationProvider.development())
+                                .thenRun(() -> {}));
+                later.getSync().start();
+                Wait.until(() -> later.getPresence().getGraph().getLocalPeer().isConnectedToDittoServer());
+            }
             assertThat(tasksOfTheServer()).isZero();
             token.set("token");
             awaitTasksOfTheServer(1); // it is asked again after a while

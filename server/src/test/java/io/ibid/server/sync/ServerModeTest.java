@@ -9,6 +9,7 @@ import io.ibid.DittoAuthenticator;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
+import io.ibid.DittoLog;
 import io.ibid.DittoLogLevel;
 import io.ibid.DittoLogger;
 import io.ibid.DittoQueryResult;
@@ -132,7 +133,7 @@ class ServerModeTest {
                 .persistenceDirectory(directory.resolve("other"))
                 .build())) {
             DittoLogger.setCustomLogCallback((level, message) -> {
-                if (level == DittoLogLevel.WARNING && message.contains("no database")) {
+                if (level == DittoLogLevel.WARNING && (message.contains("no database") || message.equals("marker"))) {
                     warnings.add(message);
                 }
             });
@@ -143,7 +144,8 @@ class ServerModeTest {
             ditto.getSync().start();
             Wait.until(() -> !warnings.isEmpty());
             await(ditto.getAuth().login(TOKEN, DittoAuthenticationProvider.development()));
-            Thread.sleep(300);
+            DittoLog.w("test", "marker");
+            Wait.until(() -> warnings.remove("marker")); // the callback is called in order
             assertThat(warnings)
                     .singleElement()
                     .asString()
@@ -168,7 +170,14 @@ class ServerModeTest {
                     .isInstanceOfSatisfying(
                             DittoException.AuthenticationException.class,
                             e -> assertThat(e.getCode()).isEqualTo("authentication/failed-to-authenticate"));
-            Thread.sleep(1_000);
+            try (Ditto later = device("later")) {
+                later.getAuth()
+                        .setExpirationHandler((it, left) -> it.getAuth()
+                                .login(TOKEN, DittoAuthenticationProvider.development())
+                                .thenRun(() -> {}));
+                later.getSync().start();
+                Wait.until(() -> later.getPresence().getGraph().getLocalPeer().isConnectedToDittoServer());
+            }
             assertThat(ditto.getPresence().getGraph().getLocalPeer().isConnectedToDittoServer())
                     .isFalse();
             Wait.until(() -> ditto.getSync().isActive());

@@ -142,7 +142,7 @@ class SyncOverWebSocketTest {
         device.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
         run(device, "INSERT INTO orders DOCUMENTS ({'_id': 'd'})");
         device.sync().start(List.of(), List.of(url()));
-        Thread.sleep(1_500);
+        Wait.until(() -> device.sync().remotePeers().toString(), peers -> peers.contains("the token does not match"));
         assertThat(count(server, "orders")).isZero();
         device.sync().logins().use(address(), Logins.DEVELOPMENT, TOKEN);
         await(server, "orders", 1);

@@ -3,6 +3,8 @@ package io.ibid.core.query.function;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.testkit.ProcessorTime;
+import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -82,10 +84,10 @@ class PatternTest {
         Random random = new Random(4);
         for (int round = 0; round < ROUNDS / 4; round++) {
             String expression = text(random, "ab(){1,9}[]^$*+?|\\Q:x.-", 30);
-            long startedAt = System.nanoTime();
+            Duration before = ProcessorTime.used();
             RegularExpressions.compile(expression, "");
             RegularExpressions.compileSimilar(expression, '\\');
-            assertThat(System.nanoTime() - startedAt).as(expression).isLessThan(5_000_000_000L);
+            assertThat(ProcessorTime.used().minus(before)).as(expression).isLessThan(Duration.ofSeconds(5));
         }
     }
 }

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.ProcessorTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -163,7 +163,7 @@ class LegacyConditionTest {
 
     @Test
     void hostile_text_costs_neither_stack_nor_time() {
-        Assertions.assertTimeout(Duration.ofSeconds(5), () -> {
+        ProcessorTime.atMost(Duration.ofSeconds(5), () -> {
             for (String piece :
                     List.of("(", "!", "[", "contains(", "a.", "a[0]", "$args.car.a", "-", "a && ", "9", "'")) {
                 String text = piece.repeat(200_000 / piece.length());

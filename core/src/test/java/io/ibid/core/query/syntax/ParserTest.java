@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.testkit.ProcessorTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -118,7 +119,7 @@ class ParserTest {
                 "SELECT a LIKE " + "a ESCAPE a LIKE ".repeat(deep / 10),
                 "UPDATE c SET a" + " -> (a".repeat(deep),
                 "SELECT * FROM COLLECTION c " + "(a MAP".repeat(deep))) {
-            Assertions.assertTimeoutPreemptively(Duration.ofSeconds(10), () -> {
+            ProcessorTime.atMost(Duration.ofSeconds(10), () -> {
                 assertThatThrownBy(() -> Parser.parse(hostile))
                         .as(hostile.substring(0, 40))
                         .isInstanceOf(IbidException.class);

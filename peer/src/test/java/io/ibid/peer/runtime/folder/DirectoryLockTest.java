@@ -120,8 +120,13 @@ final class DirectoryLockTest {
 
     /** What another process says when it tries. */
     private static String lockInChild(Path directory) throws IOException, InterruptedException {
-return Command.java(Child.class, "-XX:TieredStopAtLevel=1").arguments(directory).errorsTo(ProcessBuilder.Redirect.DISCARD).run().output().strip();
-}
+        return Command.java(Child.class, "-XX:TieredStopAtLevel=1")
+                .arguments(directory)
+                .errorsTo(ProcessBuilder.Redirect.DISCARD)
+                .run()
+                .output()
+                .strip();
+    }
 
     /** The other process. */
     static final class Child {

@@ -9,6 +9,7 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.LogLines;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
@@ -171,10 +172,11 @@ class RestoredFolderTest {
         StoreId first = storeId(folder());
         StoreId second = storeId(copy);
         try (OpenDatabase one = open(folder());
-                OpenDatabase other = open(copy)) {
+                OpenDatabase other = open(copy);
+                LogLines log = new LogLines("io.ibid")) {
             one.sync().start(List.of(LOOPBACK), List.of());
             other.sync().start(List.of(), one.sync().listening());
-            Thread.sleep(2_000);
+            log.await("It gets a new store id", 2);
             execute(one, "INSERT INTO c DOCUMENTS ({'_id': 'still writes', 'n': 1})");
         }
         assertThat(List.of(storeId(folder()), storeId(copy)))

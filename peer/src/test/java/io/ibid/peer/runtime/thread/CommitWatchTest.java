@@ -12,6 +12,7 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Wait;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,12 +48,16 @@ class CommitWatchTest {
             return watch.await(7, LONG_MS);
         });
         awaitSleep(thread);
+        FutureTask<Boolean> earlier = new FutureTask<>(() -> watch.await(6, LONG_MS));
+        awaitSleep(new AtomicReference<>(Thread.ofPlatform().start(earlier)));
         int before = looks.get();
+
         newest.set(6);
         watch.published(6);
-        Thread.sleep(50);
+        assertThat(earlier.get()).isTrue(); // it is woken after the other one would have been
+
         assertThat(waiting.isDone()).isFalse();
-        assertThat(looks.get()).isEqualTo(before);
+        assertThat(looks.get()).isEqualTo(before + 1);
         newest.set(8);
         watch.published(8);
         assertThat(waiting.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();

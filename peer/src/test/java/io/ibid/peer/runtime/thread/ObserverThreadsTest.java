@@ -66,14 +66,16 @@ class ObserverThreadsTest {
 
     @Test
     void nothing_is_delivered_after_close() throws InterruptedException {
-        ObserverThreads pool = new ObserverThreads("test-", 1);
+        ObserverThreads pool = new ObserverThreads("closed-pool-", 1);
         CountDownLatch first = new CountDownLatch(1);
         pool.execute(first::countDown);
         assertThat(first.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         pool.close();
         CountDownLatch late = new CountDownLatch(1);
         pool.execute(late::countDown);
-        assertThat(late.await(50, TimeUnit.MILLISECONDS)).isFalse();
+        Wait.until(() -> Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().startsWith("closed-pool-")));
+        assertThat(late.getCount()).isOne();
     }
 
     private static void await(CountDownLatch latch) {

@@ -1,0 +1,25 @@
+package io.ibid.peer.sdk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.testkit.Wait;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+class WatchesTest {
+    @Test
+    void a_listener_is_called_only_when_the_state_has_changed() {
+        AtomicInteger checks = new AtomicInteger();
+        List<Integer> states = new CopyOnWriteArrayList<>();
+        try (Stages stages = new Stages("test", IllegalStateException::new);
+                Watches watches = new Watches("test", stages)) {
+            watches.<Integer>watch(1, () -> Math.min(checks.getAndIncrement() / 3, 2), states::add);
+
+            Wait.until(() -> states.contains(2));
+        }
+
+        assertThat(states).containsExactly(0, 1, 2);
+    }
+}
