@@ -49,9 +49,9 @@ class ArchitectureTest {
 
     /** The subpackages of a module, and a dot for its own package. Each may use only those after it. */
     private static final Map<String, String> LAYERS = Map.of(
-            "peer", "sdk runtime discovery transport rocksdb logging journal disk .",
+            "peer", "sdk runtime discovery transport rocksdb logging journal disk threshold .",
             "server",
-                    ". forward admin feed transfer api metrics sync audit auth console filter routing database http tls",
+                    ". forward admin feed transfer api metrics sync audit auth console filter routing database http tls threshold",
             "cluster", "node feed objects replica control placement .",
             "transfer", ". json csv file client message",
             "simulation", ". failover fault scenario workload oracle kernel machine network population contract",

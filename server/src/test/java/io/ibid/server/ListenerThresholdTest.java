@@ -2,7 +2,7 @@ package io.ibid.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.threshold.ListenerThreshold;
+import io.ibid.server.threshold.ListenerThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.server.api.AttachmentUploadTest;

@@ -1,5 +1,6 @@
 package io.ibid.server;
 
+import java.util.function.LongPredicate;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -68,7 +69,7 @@ public final class ScriptedDatabase implements ServedDatabase {
     }
 
     @Override
-    public RemoteQueryCall remoteQuery(String statement, Value.Struct given, boolean strict, long bytesMax) {
+    public RemoteQueryCall remoteQuery(String statement, Value.Struct given, boolean strict, LongPredicate isTooLarge) {
         throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "no devices here");
     }
 

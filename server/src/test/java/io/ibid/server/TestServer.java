@@ -1,13 +1,13 @@
 package io.ibid.server;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_QUEUED_STATEMENTS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_QUEUED_STATEMENTS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;

@@ -1,7 +1,7 @@
 package io.ibid.transfer;
 
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_BATCH_BYTES;
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_BATCH_DOCUMENTS;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_BATCH_BYTES;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_BATCH_DOCUMENTS;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.Notation;

@@ -1,7 +1,7 @@
 package io.ibid.transfer;
 
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SORTED_IDS;
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SUSPECTED_IDS;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SORTED_IDS;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SUSPECTED_IDS;
 
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;

@@ -1,6 +1,6 @@
 package io.ibid.transfer;
 
-import static io.ibid.core.threshold.TransferThreshold.EXPORT_REMEMBERED_ATTACHMENTS;
+import static io.ibid.transfer.file.TransferThreshold.EXPORT_REMEMBERED_ATTACHMENTS;
 
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;

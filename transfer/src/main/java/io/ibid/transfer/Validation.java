@@ -1,6 +1,6 @@
 package io.ibid.transfer;
 
-import static io.ibid.core.threshold.TransferThreshold.UPLOAD_BYTES;
+import static io.ibid.transfer.file.TransferThreshold.UPLOAD_BYTES;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Catalogue;

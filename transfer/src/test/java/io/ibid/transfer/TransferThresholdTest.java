@@ -1,18 +1,18 @@
 package io.ibid.transfer;
 
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_RECORD_BYTES;
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SAMPLE_BYTES;
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SAMPLE_ROWS;
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SORTED_IDS;
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SURVEYED_MEMBERS;
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SUSPECTED_IDS;
-import static io.ibid.core.threshold.TransferThreshold.TRANSFER_LISTED_WARNINGS;
-import static io.ibid.core.threshold.TransferThreshold.UPLOAD_BYTES;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_RECORD_BYTES;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_BYTES;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_ROWS;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SORTED_IDS;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SURVEYED_MEMBERS;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SUSPECTED_IDS;
+import static io.ibid.transfer.file.TransferThreshold.TRANSFER_LISTED_WARNINGS;
+import static io.ibid.transfer.file.TransferThreshold.UPLOAD_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.threshold.ThresholdCoverage;
-import io.ibid.core.threshold.TransferThreshold;
+import io.ibid.transfer.file.TransferThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.ibid.acceptance.objects;
 
-import static io.ibid.core.threshold.ObjectThreshold.OBJECT_PART_BYTES;
-import static io.ibid.core.threshold.ObjectThreshold.S3_LIST_KEYS;
+import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_PART_BYTES;
+import static io.ibid.cluster.objects.store.ObjectThreshold.S3_LIST_KEYS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

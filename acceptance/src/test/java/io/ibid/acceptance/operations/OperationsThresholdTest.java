@@ -1,15 +1,15 @@
 package io.ibid.acceptance.operations;
 
 import static io.ibid.acceptance.operations.RunningServer.KEY;
-import static io.ibid.core.threshold.OperationsThreshold.AUDIT_FILE_BYTES;
-import static io.ibid.core.threshold.OperationsThreshold.AUDIT_TEXT_CHARS;
-import static io.ibid.core.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
-import static io.ibid.core.threshold.OperationsThreshold.METRICS_DISK_SAMPLE_MS;
+import static io.ibid.server.threshold.OperationsThreshold.AUDIT_FILE_BYTES;
+import static io.ibid.server.threshold.OperationsThreshold.AUDIT_TEXT_CHARS;
+import static io.ibid.server.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
+import static io.ibid.server.threshold.OperationsThreshold.METRICS_DISK_SAMPLE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.cli.config.Configuration;
-import io.ibid.core.threshold.OperationsThreshold;
+import io.ibid.server.threshold.OperationsThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.DiskUsage;

@@ -1,6 +1,6 @@
 package io.ibid.cli.client;
 
-import static io.ibid.core.threshold.ForwardingThreshold.CLIENT_RETRY_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.CLIENT_RETRY_MS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.value.Json;

@@ -1,6 +1,6 @@
 package io.ibid.cli.client;
 
-import static io.ibid.core.threshold.ServerThreshold.BACKUP_STALL_MS;
+import static io.ibid.server.threshold.ServerThreshold.BACKUP_STALL_MS;
 
 import io.ibid.peer.runtime.thread.Watchdog;
 import io.ibid.transfer.client.Cancellation;

@@ -1,7 +1,7 @@
 package io.ibid.cli.client;
 
 import io.ibid.core.store.record.AttachmentId;
-import io.ibid.core.threshold.ServerThreshold;
+import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;

@@ -1,6 +1,6 @@
 package io.ibid.cli.config;
 
-import static io.ibid.core.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
+import static io.ibid.server.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ibid.cli.service;
 
-import static io.ibid.core.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
+import static io.ibid.server.threshold.OperationsThreshold.CONFIG_FILE_BYTES;
 
 import io.ibid.cli.options.Address;
 import io.ibid.cli.options.KafkaConfigFile;

@@ -1,6 +1,6 @@
 package io.ibid.cli.client;
 
-import static io.ibid.core.threshold.ForwardingThreshold.CLIENT_RETRY_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.CLIENT_RETRY_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

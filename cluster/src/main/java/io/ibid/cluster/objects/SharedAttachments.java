@@ -1,6 +1,6 @@
 package io.ibid.cluster.objects;
 
-import static io.ibid.core.threshold.ObjectThreshold.RELEASED_ATTACHMENTS;
+import static io.ibid.cluster.objects.store.ObjectThreshold.RELEASED_ATTACHMENTS;
 
 import io.ibid.cluster.objects.store.SealedFiles;
 import io.ibid.core.attachment.ContentDigest;

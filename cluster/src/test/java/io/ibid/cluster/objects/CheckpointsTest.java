@@ -1,6 +1,6 @@
 package io.ibid.cluster.objects;
 
-import static io.ibid.core.threshold.ObjectThreshold.OBJECT_PART_BYTES;
+import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_PART_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -1,6 +1,6 @@
 package io.ibid.cluster.objects;
 
-import static io.ibid.core.threshold.ObjectThreshold.RELEASED_ATTACHMENTS;
+import static io.ibid.cluster.objects.store.ObjectThreshold.RELEASED_ATTACHMENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -19,12 +19,12 @@ public interface Threshold {
         }
 
         /** For a threshold that changes how the work is done, but no result: any workload must pass with a tiny value. */
-        static Range tunable(long production, long tinyMin, long tinyMax) {
+        public static Range tunable(long production, long tinyMin, long tinyMax) {
             return new Range(production, tinyMin, tinyMax);
         }
 
         /** For a threshold that users or other peers can observe, such as a refusal: only a test that expects it changes it. */
-        static Range limit(long production) {
+        public static Range limit(long production) {
             return new Range(production, production, production);
         }
     }

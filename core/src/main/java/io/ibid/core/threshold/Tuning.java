@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Other values for thresholds and an {@link Ablation}, for tests and the simulator. Immutable, apart from its coverage.
+ * Other values for thresholds and an {@link Ablation}, for tests and the simulator. Any thread.
  *
  * <pre>{@code
  * try (Tuning.Scope scope = Tuning.tiny(seed).recordingTo(coverage).install()) {
@@ -21,7 +21,11 @@ public final class Tuning {
     /** Null in production. */
     private static volatile @Nullable Supplier<@Nullable Tuning> source;
 
-    private final Map<Threshold, Long> overrides;
+    /** The seed from which tiny values are drawn; null for the values of production. */
+private final @Nullable Long seed;
+/** The values that were set, and those that have been read. */
+private final Map<Threshold, Long> values;
+
     private final Ablation ablation;
     private final ThresholdCoverage coverage;
 
@@ -31,63 +35,36 @@ public final class Tuning {
         void close();
     }
 
-    private Tuning(Map<Threshold, Long> overrides, Ablation ablation, ThresholdCoverage coverage) {
+    private Tuning(@Nullable Long seed, Map<Threshold, Long> values, Ablation ablation, ThresholdCoverage coverage) {
         this.ablation = ablation;
-        this.overrides = overrides;
+        this.seed = seed;
+this.values = values;
         this.coverage = coverage;
     }
 
-    /** All thresholds of all areas. */
-    public static List<Threshold> allThresholds() {
-        List<Threshold> all = new ArrayList<>();
-        all.addAll(List.of(ChannelThreshold.values()));
-        all.addAll(List.of(ChooserThreshold.values()));
-        all.addAll(List.of(DiagnosisThreshold.values()));
-        all.addAll(List.of(DiscoveryThreshold.values()));
-        all.addAll(List.of(DiskThreshold.values()));
-        all.addAll(List.of(ObjectThreshold.values()));
-        all.addAll(List.of(FeedThreshold.values()));
-        all.addAll(List.of(ForwardingThreshold.values()));
-        all.addAll(List.of(OperationsThreshold.values()));
-        all.addAll(List.of(ListenerThreshold.values()));
-        all.addAll(List.of(LoginThreshold.values()));
-        all.addAll(List.of(QueryThreshold.values()));
-        all.addAll(List.of(RelayThreshold.values()));
-        all.addAll(List.of(ReplicationThreshold.values()));
-        all.addAll(List.of(RouteThreshold.values()));
-        all.addAll(List.of(SdkThreshold.values()));
-        all.addAll(List.of(ServerThreshold.values()));
-        all.addAll(List.of(StoreThreshold.values()));
-        all.addAll(List.of(SyncThreshold.values()));
-        all.addAll(List.of(TransferThreshold.values()));
-        all.addAll(List.of(TransportThreshold.values()));
-        return all;
-    }
-
     /** The values of production. Inside the scope of another tuning it reports to that one's coverage, so a test can reuse other tests. */
-    public static Tuning production() {
-        Tuning outer = current();
-        return new Tuning(
-                new ConcurrentHashMap<>(), Ablation.NONE, outer == null ? new ThresholdCoverage() : outer.coverage);
-    }
+    public static Tuning production() { return drawnFrom(null); }
 
     /**
      * Tiny values for a quarter, a half, three quarters or all of the tunable thresholds, as the seed says: one tiny threshold can hide
      * the path behind another. A value depends on the seed and the threshold's name alone, so a new threshold changes no other draw.
      */
-    public static Tuning tiny(long seed) {
-        Tuning tuning = production();
-        int quarters = 1 + Math.floorMod(mix(seed), 4);
-        for (Threshold threshold : allThresholds()) {
-            Threshold.Range range = threshold.range();
-            long draw = mix(mix(seed) + threshold.name().hashCode());
-            if (range.tinyMin() < range.production() && Math.floorMod(draw, 4) < quarters) {
-                long choices = range.tinyMax() - range.tinyMin() + 1;
-                tuning.overrides.put(threshold, range.tinyMin() + Math.floorMod(mix(draw), choices));
-            }
-        }
-        return tuning;
-    }
+    public static Tuning tiny(long seed) { return drawnFrom(seed); }
+
+private static Tuning drawnFrom(@Nullable Long seed) {
+Tuning outer = current();
+return new Tuning(seed, new ConcurrentHashMap<>(), Ablation.NONE, outer == null ? new ThresholdCoverage() : outer.coverage);
+}
+
+private long draw(Threshold threshold) {
+Threshold.Range range = threshold.range();
+if (seed == null) { return range.production(); }
+int quarters = 1 + Math.floorMod(mix(seed), 4);
+long bits = mix(mix(seed) + threshold.name().hashCode());
+return Math.floorMod(bits, 4) < quarters
+ ? range.tinyMin() + Math.floorMod(mix(bits), range.tinyMax() - range.tinyMin() + 1)
+ : range.production();
+}
 
     /** Spreads the bits of a number. The core may not use the JDK's random generators. */
     private static long mix(long number) {
@@ -98,19 +75,19 @@ public final class Tuning {
 
     /** The same tuning with one value set. */
     public Tuning with(Threshold threshold, long value) {
-        Tuning changed = new Tuning(new ConcurrentHashMap<>(overrides), ablation, coverage);
-        changed.overrides.put(threshold, value);
+        Tuning changed = new Tuning(seed, new ConcurrentHashMap<>(values), ablation, coverage);
+        changed.values.put(threshold, value);
         return changed;
     }
 
     /** The same values, with this rule removed and no other. */
     public Tuning with(Ablation other) {
-        return new Tuning(overrides, other, coverage);
+        return new Tuning(seed, values, other, coverage);
     }
 
     /** The same values, with the comparisons reported to another coverage. */
     public Tuning recordingTo(ThresholdCoverage other) {
-        return new Tuning(overrides, ablation, other);
+        return new Tuning(seed, values, ablation, other);
     }
 
     public ThresholdCoverage coverage() {
@@ -145,19 +122,18 @@ public final class Tuning {
     }
 
     long valueOf(Threshold threshold) {
-        Long value = overrides.get(threshold);
-        return value == null ? threshold.range().production() : value;
+        return values.computeIfAbsent(threshold, this::draw);
     }
 
-    /** The values that differ from production. */
-    @Override
-    public String toString() {
-        StringJoiner text = new StringJoiner(" ").setEmptyValue("production thresholds");
-        for (Threshold threshold : allThresholds()) {
-            if (overrides.containsKey(threshold)) {
-                text.add(threshold.name() + "=" + valueOf(threshold));
-            }
-        }
-        return text.toString();
+    /** The values that differ from production, of the thresholds that were set or have been read so far. */
+@Override
+public String toString() {
+StringJoiner text = new StringJoiner(" ").setEmptyValue("production thresholds");
+values.entrySet().stream()
+ .filter(entry -> entry.getValue() != entry.getKey().range().production())
+ .map(entry -> entry.getKey().name() + "=" + entry.getValue())
+ .sorted()
+ .forEach(text::add);
+return text.toString();
     }
 }

@@ -1,5 +1,6 @@
 package io.ibid.core.threshold;
 
+import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
@@ -33,22 +34,25 @@ class TuningTest {
     }
 
     @Test
-    void names_are_unique_across_areas() {
-        assertThat(Tuning.allThresholds()).extracting(Threshold::name).doesNotHaveDuplicates();
-    }
-
-    @Test
     void a_seed_always_draws_the_same_values_from_the_tiny_ranges() {
         for (long seed = 0; seed < 50; seed++) {
             Tuning tuning = Tuning.tiny(seed);
-            assertThat(tuning).hasToString(Tuning.tiny(seed).toString());
-            for (Threshold threshold : Tuning.allThresholds()) {
+            
+            for (Threshold threshold : SyncThreshold.values()) {
                 Threshold.Range range = threshold.range();
                 assertThat(tuning.valueOf(threshold))
-                        .as(threshold.name())
+                        .as(threshold.name()).isEqualTo(Tuning.tiny(seed).valueOf(threshold))
                         .matches(value ->
                                 value == range.production() || value >= range.tinyMin() && value <= range.tinyMax());
             }
         }
     }
+
+@Test
+void a_tuning_prints_the_tiny_values_that_were_read() {
+Tuning tuning = Tuning.tiny(1).with(ROWS, 3);
+assertThat(tuning).hasToString("ROWS=3");
+Arrays.stream(SyncThreshold.values()).forEach(tuning::valueOf);
+assertThat(tuning.toString().split(" ")).contains("ROWS=3").hasSizeGreaterThan(1).isSorted();
+}
 }

@@ -1,7 +1,7 @@
 package io.ibid.peer.discovery;
 
-import static io.ibid.core.threshold.DiscoveryThreshold.REMEMBERED_NEIGHBOURS;
-import static io.ibid.core.threshold.DiscoveryThreshold.REMEMBERED_NEIGHBOUR_MS;
+import static io.ibid.peer.threshold.DiscoveryThreshold.REMEMBERED_NEIGHBOURS;
+import static io.ibid.peer.threshold.DiscoveryThreshold.REMEMBERED_NEIGHBOUR_MS;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;

@@ -1,9 +1,9 @@
 package io.ibid.peer.discovery;
 
-import static io.ibid.core.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
-import static io.ibid.core.threshold.DiscoveryThreshold.ANNOUNCEMENT_TTL_MS;
-import static io.ibid.core.threshold.DiscoveryThreshold.FOREIGN_ANNOUNCEMENTS;
-import static io.ibid.core.threshold.DiscoveryThreshold.NEIGHBOUR_ANNOUNCEMENTS;
+import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
+import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCEMENT_TTL_MS;
+import static io.ibid.peer.threshold.DiscoveryThreshold.FOREIGN_ANNOUNCEMENTS;
+import static io.ibid.peer.threshold.DiscoveryThreshold.NEIGHBOUR_ANNOUNCEMENTS;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.peer.discovery.AnnouncementCipher.Readable;

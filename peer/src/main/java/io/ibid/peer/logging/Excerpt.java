@@ -1,6 +1,6 @@
 package io.ibid.peer.logging;
 
-import static io.ibid.core.threshold.SdkThreshold.LOG_EXCERPT_CHARS;
+import static io.ibid.peer.threshold.SdkThreshold.LOG_EXCERPT_CHARS;
 
 /** Shortens a text of any length for a diagnostic message. */
 public final class Excerpt {

@@ -1,6 +1,6 @@
 package io.ibid.peer.logging;
 
-import static io.ibid.core.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
+import static io.ibid.peer.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
 
 import io.ibid.core.env.Logs;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ibid.peer.runtime;
 
-import static io.ibid.core.threshold.SdkThreshold.DEVICE_NAME_BYTES;
+import static io.ibid.peer.threshold.SdkThreshold.DEVICE_NAME_BYTES;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.mesh.PeerDescription;

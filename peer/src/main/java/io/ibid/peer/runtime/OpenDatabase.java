@@ -1,6 +1,6 @@
 package io.ibid.peer.runtime;
 
-import static io.ibid.core.threshold.SdkThreshold.CLOSE_DRAIN_MS;
+import static io.ibid.peer.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.Database;

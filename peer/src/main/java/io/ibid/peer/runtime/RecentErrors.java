@@ -1,6 +1,6 @@
 package io.ibid.peer.runtime;
 
-import static io.ibid.core.threshold.SdkThreshold.RECENT_ERRORS;
+import static io.ibid.peer.threshold.SdkThreshold.RECENT_ERRORS;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.value.Value;

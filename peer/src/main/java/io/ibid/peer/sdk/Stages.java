@@ -1,7 +1,7 @@
 package io.ibid.peer.sdk;
 
-import static io.ibid.core.threshold.SdkThreshold.IDLE_THREAD_MS;
-import static io.ibid.core.threshold.SdkThreshold.PIPELINED_WRITES;
+import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static io.ibid.peer.threshold.SdkThreshold.PIPELINED_WRITES;
 
 import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.Objects;

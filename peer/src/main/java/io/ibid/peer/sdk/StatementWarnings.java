@@ -1,6 +1,6 @@
 package io.ibid.peer.sdk;
 
-import static io.ibid.core.threshold.SdkThreshold.WARNED_STATEMENTS;
+import static io.ibid.peer.threshold.SdkThreshold.WARNED_STATEMENTS;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.data.Warning;

@@ -2,7 +2,7 @@ package io.ibid.peer.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.threshold.DiscoveryThreshold;
+import io.ibid.peer.threshold.DiscoveryThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.discovery.mdns.MdnsDiscoveryTest;
 import io.ibid.peer.discovery.mdns.MdnsScheduleTest;

@@ -70,7 +70,7 @@ final class PeerQueryRightsTest {
     /** The till's rows as JSON, or its error. */
     private String ask(String statement) throws InterruptedException {
         String text = "SYNC CONTEXT (PEERS WHERE deviceName = 'till') " + statement;
-        try (RemoteQueryCall call = office.remoteQueries().send(text, Value.Struct.EMPTY, false, 1 << 20)) {
+        try (RemoteQueryCall call = office.remoteQueries().send(text, Value.Struct.EMPTY, false, bytes -> false)) {
             assertThat(call.await(Wait.LIMIT_MS)).isTrue();
             return call.responses().stream()
                     .map(PeerQueryRightsTest::describe)

@@ -1,6 +1,6 @@
 package io.ibid.server.admin;
 
-import static io.ibid.core.threshold.ServerThreshold.RUNNING_BACKUPS;
+import static io.ibid.server.threshold.ServerThreshold.RUNNING_BACKUPS;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.webserver.CloseConnectionException;

@@ -1,6 +1,6 @@
 package io.ibid.server.admin;
 
-import static io.ibid.core.threshold.ServerThreshold.BACKUP_STALL_MS;
+import static io.ibid.server.threshold.ServerThreshold.BACKUP_STALL_MS;
 
 import io.ibid.server.http.TimedOutput;
 import io.ibid.server.routing.Principal;

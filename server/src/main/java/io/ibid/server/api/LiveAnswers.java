@@ -1,6 +1,6 @@
 package io.ibid.server.api;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_BODY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_BODY_BYTES;
 
 import io.ibid.core.value.Sha256;
 import io.ibid.peer.runtime.Observer;

@@ -1,7 +1,7 @@
 package io.ibid.server.api;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SCAN_TURN_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SHORT_SCAN_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SCAN_TURN_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SHORT_SCAN_MS;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

@@ -1,8 +1,8 @@
 package io.ibid.server.api;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_HEARTBEAT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_RESTRICTED_STREAMS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_STREAMS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_HEARTBEAT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_RESTRICTED_STREAMS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_STREAMS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.peer.runtime.OpenDatabase;

@@ -1,8 +1,8 @@
 package io.ibid.server.api;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_REMOTE_QUERIES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_RUNNING_REMOTE_QUERIES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
@@ -76,7 +76,7 @@ public final class RemoteHandler {
         ServedDatabase database = databases.of(exchange.database());
         ClientWatch client = exchange.client();
         try (RemoteQueryCall call = database.remoteQuery(
-                request.statement(), request.arguments(), exchange.isStrict(), HTTP_REMOTE_RESPONSES_BYTES.value())) {
+                request.statement(), request.arguments(), exchange.isStrict(), HTTP_REMOTE_RESPONSES_BYTES::isExceededBy)) {
             audit.record(
                     exchange,
                     "remote_query",

@@ -1,5 +1,6 @@
 package io.ibid.server.api;
 
+import java.util.function.LongPredicate;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
@@ -33,10 +34,10 @@ public interface ServedDatabase {
     /**
      * Asks the devices that are connected with a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
      *
-     * @param bytesMax of all answers together
+     * @param isTooLarge whether so many bytes are beyond the limit for all responses together 
      * @throws io.ibid.core.error.IbidException for everything that is wrong with the statement
      */
-    RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, long bytesMax);
+    RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, LongPredicate isTooLarge);
 
     /** The kind of a statement, {@link QueryType#UNKNOWN} if it cannot be parsed. Never throws. */
     QueryType typeOf(String statement);

@@ -1,5 +1,6 @@
 package io.ibid.server.api;
 
+import java.util.function.LongPredicate;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
@@ -44,8 +45,8 @@ public final class ServedOpenDatabase implements ServedDatabase {
     }
 
     @Override
-    public RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, long bytesMax) {
-        return database.remoteQueries().send(statement, arguments, strict, bytesMax);
+    public RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, LongPredicate isTooLarge) {
+        return database.remoteQueries().send(statement, arguments, strict, isTooLarge);
     }
 
     @Override

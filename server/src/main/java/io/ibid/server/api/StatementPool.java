@@ -1,10 +1,10 @@
 package io.ibid.server.api;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_CLIENT_WATCH_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_QUEUED_STATEMENTS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SHUTDOWN_CANCEL_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SHUTDOWN_DRAIN_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_CLIENT_WATCH_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_QUEUED_STATEMENTS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SHUTDOWN_CANCEL_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SHUTDOWN_DRAIN_MS;
 
 import io.ibid.core.threshold.Threshold;
 import io.ibid.peer.runtime.thread.StatementThread;

@@ -1,6 +1,6 @@
 package io.ibid.server.api;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;

@@ -1,6 +1,6 @@
 package io.ibid.server.audit;
 
-import static io.ibid.core.threshold.OperationsThreshold.AUDIT_FILE_BYTES;
+import static io.ibid.server.threshold.OperationsThreshold.AUDIT_FILE_BYTES;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.value.Json;

@@ -1,6 +1,6 @@
 package io.ibid.server.audit;
 
-import static io.ibid.core.threshold.OperationsThreshold.AUDIT_PAGE_ENTRIES;
+import static io.ibid.server.threshold.OperationsThreshold.AUDIT_PAGE_ENTRIES;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

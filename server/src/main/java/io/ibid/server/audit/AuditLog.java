@@ -1,6 +1,6 @@
 package io.ibid.server.audit;
 
-import static io.ibid.core.threshold.OperationsThreshold.AUDIT_TEXT_CHARS;
+import static io.ibid.server.threshold.OperationsThreshold.AUDIT_TEXT_CHARS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

@@ -1,6 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.ServerThreshold.API_KEY_MIN_CHARS;
+import static io.ibid.server.threshold.ServerThreshold.API_KEY_MIN_CHARS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

@@ -1,6 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.ServerThreshold.API_KEYS;
+import static io.ibid.server.threshold.ServerThreshold.API_KEYS;
 
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;

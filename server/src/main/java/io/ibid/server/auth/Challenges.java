@@ -1,7 +1,7 @@
 package io.ibid.server.auth;
 
 import static io.ibid.core.threshold.LoginThreshold.LOGIN_USED_CHALLENGES;
-import static io.ibid.core.threshold.ServerThreshold.LOGIN_CHALLENGE_LIFE_MS;
+import static io.ibid.server.threshold.ServerThreshold.LOGIN_CHALLENGE_LIFE_MS;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;

@@ -1,6 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.ServerThreshold.LOGIN_LIFE_MS;
+import static io.ibid.server.threshold.ServerThreshold.LOGIN_LIFE_MS;
 
 import io.helidon.http.Header;
 import io.helidon.http.Headers;

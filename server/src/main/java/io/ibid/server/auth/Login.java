@@ -1,6 +1,6 @@
 package io.ibid.server.auth;
 
-import static io.ibid.core.threshold.ServerThreshold.LOGIN_REQUEST_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.LOGIN_REQUEST_BYTES;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.http.Status;

@@ -1,6 +1,6 @@
 package io.ibid.server.database;
 
-import static io.ibid.core.threshold.ServerThreshold.DATABASES;
+import static io.ibid.server.threshold.ServerThreshold.DATABASES;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

@@ -1,6 +1,6 @@
 package io.ibid.server.filter;
 
-import static io.ibid.core.threshold.ListenerThreshold.REMEMBERED_REQUEST_IDS;
+import static io.ibid.server.threshold.ListenerThreshold.REMEMBERED_REQUEST_IDS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.helidon.http.HeaderName;

@@ -1,6 +1,6 @@
 package io.ibid.server.filter;
 
-import static io.ibid.core.threshold.ListenerThreshold.RATE_LIMIT_CLIENTS;
+import static io.ibid.server.threshold.ListenerThreshold.RATE_LIMIT_CLIENTS;
 
 import java.util.LinkedHashMap;
 import java.util.SequencedMap;

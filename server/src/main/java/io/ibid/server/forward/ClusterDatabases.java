@@ -1,6 +1,6 @@
 package io.ibid.server.forward;
 
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.OpenDatabase;

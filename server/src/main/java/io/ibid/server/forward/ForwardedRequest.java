@@ -1,8 +1,8 @@
 package io.ibid.server.forward;
 
-import static io.ibid.core.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_CLIENT_WATCH_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
+import static io.ibid.server.threshold.ForwardingThreshold.LEADER_WAIT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_CLIENT_WATCH_MS;
 
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;

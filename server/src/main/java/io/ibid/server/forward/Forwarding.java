@@ -1,6 +1,6 @@
 package io.ibid.server.forward;
 
-import static io.ibid.core.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
+import static io.ibid.server.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
 
 import io.helidon.webserver.CloseConnectionException;
 import io.ibid.server.auth.Login;

@@ -1,6 +1,6 @@
 package io.ibid.server.forward;
 
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.LEADER_WAIT_MS;
 
 import java.util.concurrent.TimeUnit;
 

@@ -1,6 +1,6 @@
 package io.ibid.server.forward;
 
-import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
 
 import io.helidon.common.buffers.DataReader;
 import io.ibid.core.value.ByteWriter;

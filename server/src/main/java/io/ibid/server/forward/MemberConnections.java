@@ -1,9 +1,9 @@
 package io.ibid.server.forward;
 
-import static io.ibid.core.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
-import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTION_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
+import static io.ibid.server.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTION_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.LEADER_WAIT_MS;
 
 import io.ibid.core.threshold.Threshold;
 import io.ibid.server.tls.ClusterTls;

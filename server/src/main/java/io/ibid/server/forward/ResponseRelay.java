@@ -1,6 +1,6 @@
 package io.ibid.server.forward;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
 
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.core.value.ByteWriter;

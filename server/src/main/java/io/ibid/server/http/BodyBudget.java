@@ -1,8 +1,8 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BUDGET_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BUDGET_WAIT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_UNBUDGETED_BODY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BUDGET_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BUDGET_WAIT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_UNBUDGETED_BODY_BYTES;
 
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ListenerThreshold.HTTP_UNEXPECTED_CHUNK_BYTES;
+import static io.ibid.server.threshold.ListenerThreshold.HTTP_UNEXPECTED_CHUNK_BYTES;
 
 import io.helidon.common.buffers.DataReader;
 import io.helidon.http.DirectHandler;

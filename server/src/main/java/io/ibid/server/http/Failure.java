@@ -1,6 +1,6 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

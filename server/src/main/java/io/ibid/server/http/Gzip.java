@@ -1,6 +1,6 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ListenerThreshold.HTTP_GZIP_RESPONSE_BYTES;
+import static io.ibid.server.threshold.ListenerThreshold.HTTP_GZIP_RESPONSE_BYTES;
 
 import java.io.IOException;
 import java.io.OutputStream;

@@ -1,6 +1,6 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_IDS_PIECE_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_IDS_PIECE_BYTES;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;

@@ -1,10 +1,10 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ListenerThreshold.HTTP_ATTACHMENT_BYTES;
-import static io.ibid.core.threshold.ListenerThreshold.HTTP_FORM_OVERHEAD_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_BODY_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
+import static io.ibid.server.threshold.ListenerThreshold.HTTP_ATTACHMENT_BYTES;
+import static io.ibid.server.threshold.ListenerThreshold.HTTP_FORM_OVERHEAD_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
 
 import org.jspecify.annotations.Nullable;
 

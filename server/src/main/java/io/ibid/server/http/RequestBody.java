@@ -1,6 +1,6 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_DISCARDED_BODY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_DISCARDED_BODY_BYTES;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;

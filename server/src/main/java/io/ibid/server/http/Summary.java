@@ -1,6 +1,6 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_LISTED_WARNINGS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_LISTED_WARNINGS;
 
 import io.ibid.core.value.Value;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.ibid.server.metrics;
 
-import static io.ibid.core.threshold.OperationsThreshold.METRICS_DISK_SAMPLE_MS;
+import static io.ibid.server.threshold.OperationsThreshold.METRICS_DISK_SAMPLE_MS;
 
 import io.ibid.core.attachment.Attachments;
 import io.ibid.core.error.IbidException;

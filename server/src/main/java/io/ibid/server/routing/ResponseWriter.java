@@ -1,7 +1,7 @@
 package io.ibid.server.routing;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
 
 import io.helidon.http.HeaderNames;
 import io.helidon.http.HeaderValues;

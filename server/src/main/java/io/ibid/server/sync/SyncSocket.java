@@ -1,6 +1,6 @@
 package io.ibid.server.sync;
 
-import static io.ibid.core.threshold.ServerThreshold.WEBSOCKET_QUEUED_FRAMES;
+import static io.ibid.server.threshold.ServerThreshold.WEBSOCKET_QUEUED_FRAMES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 
 import io.helidon.common.buffers.BufferData;

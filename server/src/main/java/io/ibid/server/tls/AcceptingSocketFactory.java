@@ -1,6 +1,6 @@
 package io.ibid.server.tls;
 
-import static io.ibid.core.threshold.ListenerThreshold.HTTPS_HANDSHAKE_MS;
+import static io.ibid.server.threshold.ListenerThreshold.HTTPS_HANDSHAKE_MS;
 
 import io.ibid.peer.runtime.thread.Watchdog;
 import java.io.ByteArrayInputStream;

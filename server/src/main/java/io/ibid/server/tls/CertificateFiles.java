@@ -1,6 +1,6 @@
 package io.ibid.server.tls;
 
-import static io.ibid.core.threshold.ListenerThreshold.HTTPS_PEM_FILE_BYTES;
+import static io.ibid.server.threshold.ListenerThreshold.HTTPS_PEM_FILE_BYTES;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

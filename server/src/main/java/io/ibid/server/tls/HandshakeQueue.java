@@ -1,7 +1,7 @@
 package io.ibid.server.tls;
 
-import static io.ibid.core.threshold.ListenerThreshold.HTTPS_BACKLOG_TASKS;
-import static io.ibid.core.threshold.ListenerThreshold.HTTPS_HANDSHAKE_QUEUE_MS;
+import static io.ibid.server.threshold.ListenerThreshold.HTTPS_BACKLOG_TASKS;
+import static io.ibid.server.threshold.ListenerThreshold.HTTPS_HANDSHAKE_QUEUE_MS;
 
 import java.time.Duration;
 import java.util.LinkedHashSet;

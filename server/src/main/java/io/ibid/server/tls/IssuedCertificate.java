@@ -1,6 +1,6 @@
 package io.ibid.server.tls;
 
-import static io.ibid.core.threshold.ListenerThreshold.HTTPS_CERTIFICATE_RENEWAL_MS;
+import static io.ibid.server.threshold.ListenerThreshold.HTTPS_CERTIFICATE_RENEWAL_MS;
 
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.CertificateAuthority.HostCertificate;

@@ -1,7 +1,7 @@
 package io.ibid.server.transfer;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_TRANSFERS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_TRANSFERS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

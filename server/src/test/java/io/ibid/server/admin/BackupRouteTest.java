@@ -1,7 +1,7 @@
 package io.ibid.server.admin;
 
-import static io.ibid.core.threshold.ServerThreshold.BACKUP_STALL_MS;
-import static io.ibid.core.threshold.ServerThreshold.RUNNING_BACKUPS;
+import static io.ibid.server.threshold.ServerThreshold.BACKUP_STALL_MS;
+import static io.ibid.server.threshold.ServerThreshold.RUNNING_BACKUPS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

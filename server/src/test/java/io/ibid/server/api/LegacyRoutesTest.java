@@ -2,7 +2,7 @@ package io.ibid.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.threshold.ServerThreshold;
+import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;

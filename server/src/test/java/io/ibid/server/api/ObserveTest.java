@@ -1,12 +1,12 @@
 package io.ibid.server.api;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_BODY_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_HEARTBEAT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_RESTRICTED_STREAMS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_OBSERVE_STREAMS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_BODY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_HEARTBEAT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_RESTRICTED_STREAMS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_STREAMS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_RESPONSE_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;

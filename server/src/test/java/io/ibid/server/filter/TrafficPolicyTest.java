@@ -2,7 +2,7 @@ package io.ibid.server.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.threshold.ListenerThreshold;
+import io.ibid.server.threshold.ListenerThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.server.RealServer;
 import java.net.InetAddress;

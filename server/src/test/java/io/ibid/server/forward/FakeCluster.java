@@ -1,8 +1,8 @@
 package io.ibid.server.forward;
 
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.LEADER_WAIT_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.ErrorCode;

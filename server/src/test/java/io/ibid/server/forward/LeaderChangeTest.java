@@ -1,12 +1,12 @@
 package io.ibid.server.forward;
 
-import static io.ibid.core.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
-import static io.ibid.core.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTION_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.LEADER_WAIT_MS;
-import static io.ibid.core.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
-import static io.ibid.core.threshold.ServerThreshold.HTTP_TRANSFERS;
+import static io.ibid.server.threshold.ForwardingThreshold.FORMER_LEADER_SILENCE_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTIONS;
+import static io.ibid.server.threshold.ForwardingThreshold.IDLE_MEMBER_CONNECTION_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.LEADER_RELEASE_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.LEADER_WAIT_MS;
+import static io.ibid.server.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_TRANSFERS;
 import static io.ibid.server.RealServer.KEY;
 import static io.ibid.server.forward.FakeCluster.count;
 import static io.ibid.server.forward.FakeCluster.field;
@@ -18,7 +18,7 @@ import io.helidon.http.Method;
 import io.helidon.http.WritableHeaders;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.threshold.ForwardingThreshold;
+import io.ibid.server.threshold.ForwardingThreshold;
 import io.ibid.core.threshold.Threshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;

@@ -1,6 +1,6 @@
 package io.ibid.server.http;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_WRITE_TIMEOUT_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 

@@ -1,6 +1,6 @@
 package io.ibid.server.tls;
 
-import static io.ibid.core.threshold.ListenerThreshold.HTTPS_HANDSHAKE_QUEUE_MS;
+import static io.ibid.server.threshold.ListenerThreshold.HTTPS_HANDSHAKE_QUEUE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;

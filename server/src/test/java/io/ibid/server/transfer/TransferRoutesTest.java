@@ -1,6 +1,6 @@
 package io.ibid.server.transfer;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_TRANSFERS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_TRANSFERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.ErrorCode;

@@ -1,6 +1,6 @@
 package io.ibid.transfer.csv;
 
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SAMPLE_ROWS;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_ROWS;
 
 import io.ibid.transfer.file.InputFile;
 import io.ibid.transfer.message.CommandFailure;

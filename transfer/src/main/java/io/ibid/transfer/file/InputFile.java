@@ -1,6 +1,6 @@
 package io.ibid.transfer.file;
 
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SAMPLE_BYTES;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_BYTES;
 
 import io.ibid.transfer.message.CommandFailure;
 import java.io.FilterInputStream;

@@ -1,6 +1,6 @@
 package io.ibid.transfer.file;
 
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_RECORD_BYTES;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_RECORD_BYTES;
 
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.value.Value;

@@ -1,6 +1,6 @@
 package io.ibid.transfer.file;
 
-import static io.ibid.core.threshold.TransferThreshold.TRANSFER_LISTED_WARNINGS;
+import static io.ibid.transfer.file.TransferThreshold.TRANSFER_LISTED_WARNINGS;
 
 import io.ibid.transfer.message.Count;
 import io.ibid.transfer.message.Printable;

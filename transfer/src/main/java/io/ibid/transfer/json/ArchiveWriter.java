@@ -1,6 +1,6 @@
 package io.ibid.transfer.json;
 
-import static io.ibid.core.threshold.TransferThreshold.EXPORT_CHUNK_BYTES;
+import static io.ibid.transfer.file.TransferThreshold.EXPORT_CHUNK_BYTES;
 
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;

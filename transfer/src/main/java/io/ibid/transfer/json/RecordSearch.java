@@ -1,6 +1,6 @@
 package io.ibid.transfer.json;
 
-import static io.ibid.core.threshold.TransferThreshold.IMPORT_SURVEYED_MEMBERS;
+import static io.ibid.transfer.file.TransferThreshold.IMPORT_SURVEYED_MEMBERS;
 
 import com.fasterxml.jackson.core.JsonToken;
 import io.ibid.core.value.Json;

@@ -1,7 +1,7 @@
 package io.ibid.cluster.objects.store;
 
-import static io.ibid.core.threshold.ObjectThreshold.S3_LIST_KEYS;
-import static io.ibid.core.threshold.ObjectThreshold.S3_REQUEST_MS;
+import static io.ibid.cluster.objects.store.ObjectThreshold.S3_LIST_KEYS;
+import static io.ibid.cluster.objects.store.ObjectThreshold.S3_REQUEST_MS;
 
 import com.github.davidmoten.aws.lw.client.Client;
 import com.github.davidmoten.aws.lw.client.Credentials;

@@ -1,6 +1,6 @@
 package io.ibid.cluster.objects.store;
 
-import static io.ibid.core.threshold.ObjectThreshold.OBJECT_PART_BYTES;
+import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_PART_BYTES;
 
 import io.ibid.cluster.ClusterKey;
 import io.ibid.core.error.ErrorCode;

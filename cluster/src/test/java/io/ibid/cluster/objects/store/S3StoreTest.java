@@ -1,6 +1,6 @@
 package io.ibid.cluster.objects.store;
 
-import static io.ibid.core.threshold.ObjectThreshold.S3_REQUEST_MS;
+import static io.ibid.cluster.objects.store.ObjectThreshold.S3_REQUEST_MS;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

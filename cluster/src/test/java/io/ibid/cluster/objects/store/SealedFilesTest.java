@@ -1,6 +1,6 @@
 package io.ibid.cluster.objects.store;
 
-import static io.ibid.core.threshold.ObjectThreshold.OBJECT_PART_BYTES;
+import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_PART_BYTES;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,6 +1,6 @@
 package io.ibid.peer.discovery.mdns;
 
-import static io.ibid.core.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
+import static io.ibid.peer.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
 
 import io.ibid.core.env.Logs;
 import io.ibid.peer.discovery.Discovery;

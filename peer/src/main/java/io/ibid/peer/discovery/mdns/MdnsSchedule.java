@@ -1,6 +1,6 @@
 package io.ibid.peer.discovery.mdns;
 
-import static io.ibid.core.threshold.DiscoveryThreshold.MDNS_QUERY_INTERVAL_MS;
+import static io.ibid.peer.threshold.DiscoveryThreshold.MDNS_QUERY_INTERVAL_MS;
 
 import java.util.random.RandomGenerator;
 

@@ -1,6 +1,6 @@
 package io.ibid.peer.discovery.mdns;
 
-import static io.ibid.core.threshold.DiscoveryThreshold.MDNS_PACKET_BYTES;
+import static io.ibid.peer.threshold.DiscoveryThreshold.MDNS_PACKET_BYTES;
 
 import io.ibid.core.env.Logs;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.ibid.peer.discovery.mdns;
 
-import static io.ibid.core.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
+import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
 import static io.ibid.peer.discovery.Discovery.SERVICE_TYPE;
 import static javax.jmdns.impl.constants.DNSRecordClass.CLASS_IN;
 

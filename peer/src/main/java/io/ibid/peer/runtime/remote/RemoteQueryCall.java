@@ -1,7 +1,6 @@
 package io.ibid.peer.runtime.remote;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
-
+import java.util.function.LongPredicate;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.remote.RemoteRequest;
@@ -16,27 +15,28 @@ import java.util.function.Consumer;
 /** One remote query in flight to several devices. Any thread but the loop's. */
 public final class RemoteQueryCall implements AutoCloseable {
     private final Loop loop;
+private final LongPredicate isTooLarge;
     private final List<PeerKey> devices;
     private final PeerResponse[] responses;
     private final CountDownLatch pending;
     /** Loop only. */
     private final List<Runnable> cancels = new ArrayList<>();
     /** Loop only. */
-    private long bytesLeft;
+    private long reservedBytes;
 
     /** As {@link RemoteQueries#send}. */
     interface Sender {
         Runnable send(PeerKey to, RemoteRequest request, RemoteQueries.Limits limits, Consumer<RemoteResponse> done);
     }
 
-    /** @param bytesMax the limit for all responses together */
+    /** @param isTooLarge whether so many bytes are beyond the limit for all responses together */
     RemoteQueryCall(
-            Loop loop, Sender sender, List<PeerKey> devices, RemoteRequest request, long timeoutMs, long bytesMax) {
+            Loop loop, Sender sender, List<PeerKey> devices, RemoteRequest request, long timeoutMs, LongPredicate isTooLarge) {
         this.loop = loop;
         this.devices = devices;
         this.responses = new PeerResponse[devices.size()];
         this.pending = new CountDownLatch(devices.size());
-        this.bytesLeft = bytesMax;
+        this.isTooLarge = isTooLarge;
         loop.execute(() -> start(sender, request, new RemoteQueries.Limits(timeoutMs, this::reserveBytes)));
     }
 
@@ -50,8 +50,8 @@ public final class RemoteQueryCall implements AutoCloseable {
     }
 
     private boolean reserveBytes(long bytes) {
-        boolean fits = !HTTP_REMOTE_RESPONSES_BYTES.observe(bytes > bytesLeft);
-        bytesLeft -= fits ? bytes : 0;
+        boolean fits = !isTooLarge.test(reservedBytes + bytes);
+reservedBytes += fits ? bytes : 0;
         return fits;
     }
 

@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.remote;
 
+import java.util.function.LongPredicate;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
@@ -109,10 +110,10 @@ public final class RemoteQueryClient implements SystemCollection {
     /**
      * Sends a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
      *
-     * @param bytesMax the limit for all responses together
+     * @param isTooLarge whether so many bytes are beyond the limit for all responses together 
      * @throws IbidException for everything that is wrong with the statement
      */
-    public RemoteQueryCall send(String text, Value.Struct arguments, boolean strict, long bytesMax) {
+    public RemoteQueryCall send(String text, Value.Struct arguments, boolean strict, LongPredicate isTooLarge) {
         RemoteQuery query = StatementThread.prepare(
                 text, () -> RemoteQuery.prepare(text, database.settings().options(strict)));
         List<PeerKey> devices = new ArrayList<>();
@@ -127,7 +128,7 @@ public final class RemoteQueryClient implements SystemCollection {
         long timeoutMs = TimeUnit.SECONDS.toMillis(
                 database.parameters().current().get(Catalogue.REMOTE_QUERY_REQUEST_TIMEOUT_SECS));
         RemoteRequest request = new RemoteRequest(query.question().text(), strict, arguments);
-        return new RemoteQueryCall(loop, sender(), devices, request, timeoutMs, bytesMax);
+        return new RemoteQueryCall(loop, sender(), devices, request, timeoutMs, isTooLarge);
     }
 
     /** A server asks its own devices on their links, which those of version 0.1 also understand. */

@@ -3,7 +3,7 @@ package io.ibid.peer.runtime.support;
 import static io.ibid.core.settings.Catalogue.SUPPORT_BUNDLE_REQUEST_RATE;
 import static io.ibid.core.settings.Catalogue.SUPPORT_BUNDLE_REQUEST_TIMEOUT;
 import static io.ibid.core.settings.Catalogue.SUPPORT_BUNDLE_RETENTION_LIMIT;
-import static io.ibid.core.threshold.SdkThreshold.SUPPORT_BUNDLE_RATE_WINDOW_MS;
+import static io.ibid.peer.threshold.SdkThreshold.SUPPORT_BUNDLE_RATE_WINDOW_MS;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.error.ErrorCode;

@@ -1,6 +1,6 @@
 package io.ibid.peer.runtime.thread;
 
-import static io.ibid.core.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
+import static io.ibid.peer.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;

@@ -1,7 +1,7 @@
 package io.ibid.peer.discovery.mdns;
 
-import static io.ibid.core.threshold.DiscoveryThreshold.MDNS_INTERFACES;
-import static io.ibid.core.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
+import static io.ibid.peer.threshold.DiscoveryThreshold.MDNS_INTERFACES;
+import static io.ibid.peer.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;

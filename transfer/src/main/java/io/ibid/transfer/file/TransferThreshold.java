@@ -1,5 +1,7 @@
-package io.ibid.core.threshold;
+package io.ibid.transfer.file;
 
+import io.ibid.server.threshold.ListenerThreshold;
+import io.ibid.core.threshold.Threshold;
 /** Thresholds of the commands {@code import} and {@code export}. */
 public enum TransferThreshold implements Threshold {
     /** Documents that are inserted in one transaction. */
