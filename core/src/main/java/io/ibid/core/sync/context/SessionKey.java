@@ -1,5 +1,6 @@
 package io.ibid.core.sync.context;
 
+import java.util.ArrayList;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemHash;
@@ -21,7 +22,7 @@ public final class SessionKey {
     private final byte[] dialerNonce;
     private final byte[] listenerNonce;
     private @Nullable Scan lastScan;
-    private List<Runnable> waiters = List.of();
+    private List<Runnable> waiters = new ArrayList<>();
 
     public SessionKey(byte[] dialerNonce, byte[] listenerNonce) {
         this.dialerNonce = dialerNonce;
@@ -52,7 +53,7 @@ public final class SessionKey {
             lastScan = fingerprint == null ? null : new Scan(selection, commit, fingerprint);
         }
         List<Runnable> ready = waiters;
-        waiters = List.of();
+        waiters = new ArrayList<>();
         ready.forEach(Runnable::run);
     }
 
@@ -67,7 +68,7 @@ public final class SessionKey {
         Scan scan = scanOf(selection, commit);
         boolean isRunning = scan != null && scan.fingerprint() == null;
         if (isRunning) {
-            waiters = Stream.concat(waiters.stream(), Stream.of(onEnded)).toList();
+            waiters.add(onEnded);
         }
         return isRunning;
     }

@@ -15,7 +15,7 @@ import java.util.List;
 final class EarlyVerification {
     private final ReceiveContext context;
     private final Runnable onIdle;
-    private List<Message.Entry> waiting = List.of();
+    private List<Message.Entry> waiting = new ArrayList<>();
     private boolean isRunning;
 
     EarlyVerification(ReceiveContext context, Runnable onIdle) {
@@ -32,7 +32,6 @@ final class EarlyVerification {
             if (entry.signature() != null
                     && !context.host().access().mayWrite(context.remote(), entry.key())
                     && entry.delta().complete()) {
-                waiting = waiting.isEmpty() ? new ArrayList<>() : waiting;
                 waiting.add(entry);
             }
         }
@@ -43,7 +42,7 @@ final class EarlyVerification {
 
     private void start() {
         List<Message.Entry> entries = waiting;
-        waiting = List.of();
+        waiting = new ArrayList<>();
         isRunning = true;
         List<PeerKey> authorities = context.host().access().login().authorities();
         Published snapshot = context.host().published();

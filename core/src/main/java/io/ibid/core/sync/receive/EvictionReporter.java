@@ -33,8 +33,8 @@ final class EvictionReporter {
     private static final long NO_PAGE = -1;
 
     private final ReceiveContext context;
-    private List<DocumentKey> unsent = List.of();
-    private Map<DocumentKey, Eviction> unconfirmed = Collections.emptyMap();
+    private List<DocumentKey> unsent = new ArrayList<>();
+    private final Map<DocumentKey, Eviction> unconfirmed = new TreeMap<>();
     private long lastForget;
     /** The last FORGET that an applied unit has confirmed; 0 stands for RESUME. */
     private long confirmedForget = -1;
@@ -161,9 +161,7 @@ final class EvictionReporter {
         if (documents.isEmpty()) {
             return;
         }
-        unsent = unsent.isEmpty() ? new ArrayList<>() : unsent;
         unsent.addAll(documents);
-        unconfirmed = unconfirmed.isEmpty() ? new TreeMap<>() : unconfirmed;
         documents.forEach(key -> unconfirmed.merge(
                 key,
                 new Eviction(UNSENT, commit),
@@ -173,7 +171,7 @@ final class EvictionReporter {
     /** Sends the queued documents, in as many messages as they need. */
     void flush() {
         List<DocumentKey> rest = unsent;
-        unsent = List.of();
+        unsent = new ArrayList<>();
         while (!rest.isEmpty()) {
             List<DocumentKey> part =
                     rest.subList(0, ListBudget.countFitting(context.host().config(), rest));

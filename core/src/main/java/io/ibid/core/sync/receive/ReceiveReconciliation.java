@@ -50,18 +50,18 @@ final class ReceiveReconciliation {
     private final int interruptions;
 
     /** The collections in which the sender may have purged tombstones; null for all collections. */
-    private @Nullable Set<String> purgedCollections = Collections.emptySet();
+    private @Nullable Set<String> purgedCollections = new TreeSet<>();
 
     /** The queries that the current anti-entropy round has not finished, and what follows the last of them. */
-    private Set<Long> round = Collections.emptySet();
+    private final Set<Long> round = new TreeSet<>();
 
     private Runnable onRoundEnd = () -> {};
 
     /** The collections whose {@link UnselectedCopies} were named since the latest round started: once for all their queries. */
-    private Set<String> copiesNamed = Collections.emptySet();
+    private final Set<String> copiesNamed = new TreeSet<>();
 
     /** By collection: the hash from which the next round names the unselected copies that the last one had no room for. */
-    private Map<String, Long> copiesLeft = Collections.emptyMap();
+    private final Map<String, Long> copiesLeft = new TreeMap<>();
 
     ReceiveReconciliation(ReceiveContext context, LocalSubscriptions queries, SessionKey key) {
         this.context = context;
@@ -75,9 +75,7 @@ final class ReceiveReconciliation {
         if (collections.isEmpty()) {
             purgedCollections = null;
         } else if (purgedCollections != null) {
-            Set<String> all = new TreeSet<>(purgedCollections);
-            all.addAll(collections);
-            purgedCollections = all;
+            purgedCollections.addAll(collections);
         }
     }
 
@@ -107,9 +105,10 @@ final class ReceiveReconciliation {
         if (!isIdle()) {
             throw new AssertionError("an anti-entropy round started during a reconciliation: " + this);
         }
-        round = new TreeSet<>(complete);
+        round.clear();
+round.addAll(complete);
         onRoundEnd = onEnd;
-        copiesNamed = Collections.emptySet();
+        copiesNamed.clear();
         queue.addAll(complete);
         startNext();
     }
@@ -230,9 +229,7 @@ final class ReceiveReconciliation {
             return null;
         }
         String collection = query.collection();
-        copiesNamed = new TreeSet<>(copiesNamed);
         copiesNamed.add(collection);
-        copiesLeft = new TreeMap<>(copiesLeft);
         Long fromHash = copiesLeft.remove(collection);
         return new UnselectedCopies(
                 collection,

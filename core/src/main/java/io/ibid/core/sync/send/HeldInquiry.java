@@ -128,13 +128,13 @@ final class HeldInquiry {
     static final class Candidates {
         private final SendContext context;
         /** In the order of the scan, so that later changes leave the runs of an interrupted transfer whole. */
-        private SortedMap<String, Set<DocumentKey>> byCollection = Collections.emptySortedMap();
+        private final SortedMap<String, Set<DocumentKey>> byCollection = new TreeMap<>();
 
         private int size;
-        private Map<String, HashFilter> filters = Collections.emptyMap();
+        private final Map<String, HashFilter> filters = new TreeMap<>();
 
         /** The collections of {@link #requestFilter} whose response has not arrived. */
-        private Set<String> requested = Collections.emptySet();
+        private final Set<String> requested = new TreeSet<>();
 
         /** Allocated on demand, since most sessions have no candidates. */
         private @Nullable ItemHash hasher;
@@ -157,9 +157,6 @@ final class HeldInquiry {
         }
 
         private void keep(DocumentKey key) {
-            if (byCollection.isEmpty()) {
-                byCollection = new TreeMap<>();
-            }
             if (byCollection
                     .computeIfAbsent(key.collection(), name -> new LinkedHashSet<>())
                     .add(key)) {
@@ -173,7 +170,6 @@ final class HeldInquiry {
          */
         void requestFilter(String collection) {
             if (!filters.containsKey(collection) && !requested.contains(collection)) {
-                requested = new TreeSet<>(requested);
                 requested.add(collection);
                 keep(new DocumentKey(collection, DocumentId.of(Value.of(""))));
             }
@@ -200,7 +196,7 @@ final class HeldInquiry {
 
         /** Drops the filters. From a CUT on, all departures are tracked. */
         void onCut() {
-            filters = Collections.emptyMap();
+            filters.clear();
         }
 
         private List<DocumentKey> takeFirstCollection() {
@@ -209,9 +205,6 @@ final class HeldInquiry {
 
         /** Keeps the filter for later candidates. Removes and returns those that were added since the request. */
         private List<DocumentKey> acceptFilter(String collection, HashFilter filter) {
-            if (filters.isEmpty()) {
-                filters = new TreeMap<>();
-            }
             filters.put(collection, filter);
             return byCollection.containsKey(collection) ? take(collection) : List.of();
         }

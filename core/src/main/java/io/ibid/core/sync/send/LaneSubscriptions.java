@@ -42,13 +42,13 @@ final class LaneSubscriptions {
     private List<RemoteSubscription> wildcard = List.of();
 
     /** On the live lane: the collections for which a backfill lane carries the wildcard. */
-    private Set<String> wildcardExcept = Collections.emptySet();
+    private final Set<String> wildcardExcept = new TreeSet<>();
 
     /** On such a backfill lane: those collections. Empty on every other lane. */
-    private Set<String> wildcardOnly = Collections.emptySet();
+    private final Set<String> wildcardOnly = new TreeSet<>();
 
     /** The collections that are reopened, until the next CUT. */
-    private Set<String> reopened = Collections.emptySet();
+    private final Set<String> reopened = new TreeSet<>();
 
     // ---- membership
 
@@ -91,16 +91,13 @@ final class LaneSubscriptions {
 
     /** Takes over the subscriptions of a completed backfill. */
     void absorb(LaneSubscriptions backfill) {
-        if (!backfill.wildcardOnly.isEmpty()) {
-            wildcardExcept = new TreeSet<>(wildcardExcept);
-            wildcardExcept.removeAll(backfill.wildcardOnly);
-        }
+        wildcardExcept.removeAll(backfill.wildcardOnly);
         addAll(backfill.all);
     }
 
     /** Reopens the collection on this lane. */
     void reopen(String collection) {
-        reopened = with(reopened, collection);
+        reopened.add(collection);
     }
 
     /** Moves the collection's subscriptions to the backfill lane, and reopens the collection there. */
@@ -108,18 +105,12 @@ final class LaneSubscriptions {
         List<RemoteSubscription> moved = naming(collection);
         backfill.addAll(moved);
         if (carriesWildcardFor(collection)) {
-            wildcardExcept = with(wildcardExcept, collection);
-            backfill.wildcardOnly = with(backfill.wildcardOnly, collection);
+            wildcardExcept.add(collection);
+            backfill.wildcardOnly.add(collection);
             backfill.addAll(wildcard);
         }
         removeAll(moved.stream().map(RemoteSubscription::id).toList());
         backfill.reopen(collection);
-    }
-
-    private static Set<String> with(Set<String> collections, String added) {
-        Set<String> result = new TreeSet<>(collections);
-        result.add(added);
-        return result;
     }
 
     private List<RemoteSubscription> naming(String collection) {
@@ -174,7 +165,7 @@ final class LaneSubscriptions {
     }
 
     void onCut(long commit) {
-        reopened = Collections.emptySet();
+        reopened.clear();
 
         all.forEach(subscription -> subscription.onCut(commit));
     }

@@ -12,7 +12,7 @@ import java.util.TreeSet;
  * here after the report. So for these documents, a version's origin does not prove that the peer still has it. Loop only.
  */
 final class RemoteEvictions {
-    private Set<DocumentKey> documents = Collections.emptySet();
+    private final Set<DocumentKey> documents = new TreeSet<>();
 
     /** Whether there were too many to remember, so that any document may have been evicted. */
     private boolean hasOverflowed;
@@ -45,13 +45,10 @@ final class RemoteEvictions {
         if (hasOverflowed) {
             return;
         }
-        if (documents.isEmpty()) {
-            documents = new TreeSet<>();
-        }
         documents.add(key);
         if (SyncThreshold.REMEMBERED_EVICTIONS.isExceededBy(documents.size())) {
             hasOverflowed = true;
-            documents = Collections.emptySet();
+            documents.clear();
         }
     }
 

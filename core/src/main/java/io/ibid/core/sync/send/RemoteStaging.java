@@ -44,23 +44,21 @@ final class RemoteStaging {
 
     private Phase phase = Phase.NONE;
     /** The unused runs by {@link Message.Run#first}, newest first. */
-    private Map<Integer, List<OfferedRun>> runs = Collections.emptyMap();
+    private final Map<Integer, List<OfferedRun>> runs = new TreeMap<>();
     /** The positions in STAGED of the unused pieces. */
-    private Map<ContentHash, Deque<Integer>> pieces = Collections.emptyMap();
+    private final Map<ContentHash, Deque<Integer>> pieces = new TreeMap<>();
 
     void on(Message.Staged staged) {
         if (phase != Phase.NONE) {
             throw new ProtocolException("a second STAGED");
         }
         phase = phase.transitionTo(Phase.OFFERED, this);
-        runs = new TreeMap<>();
         for (int i = 0; i < staged.runs().size(); i++) {
             List<OfferedRun> alike = runs.computeIfAbsent(staged.runs().get(i).first(), first -> new ArrayList<>(1));
             if (alike.size() < ALIKE_RUNS_MAX) {
                 alike.add(new OfferedRun(i, staged.runs().get(i)));
             }
         }
-        pieces = new TreeMap<>();
         for (int i = 0; i < staged.pieces().size(); i++) {
             pieces.computeIfAbsent(staged.pieces().get(i), first -> new ArrayDeque<>(1))
                     .add(i);
@@ -113,8 +111,8 @@ final class RemoteStaging {
     void onAck() {
         if (phase == Phase.SUSPENDED) {
             phase = phase.transitionTo(Phase.NONE, this);
-            runs = Collections.emptyMap();
-            pieces = Collections.emptyMap();
+            runs.clear();
+            pieces.clear();
         }
     }
 

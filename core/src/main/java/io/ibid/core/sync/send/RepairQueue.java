@@ -25,9 +25,9 @@ final class RepairQueue {
     private final StoreId remote;
 
     // A repair moves from unsent to sent, at the CUT on to closed, and at the ACK out of the store.
-    private Set<DocumentKey> unsent = Collections.emptySet();
-    private List<DocumentKey> sent = List.of();
-    private List<DocumentKey> closed = List.of();
+    private final Set<DocumentKey> unsent = new TreeSet<>();
+    private List<DocumentKey> sent = new ArrayList<>();
+    private List<DocumentKey> closed = new ArrayList<>();
 
     /** Whether the batch has been full, so that the store may hold more repairs. */
     private boolean hasOverflowed;
@@ -63,9 +63,6 @@ final class RepairQueue {
         if (StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(unsent.size())) {
             return unsent.contains(key);
         }
-        if (unsent.isEmpty()) {
-            unsent = new TreeSet<>();
-        }
         unsent.add(key);
         hasOverflowed |= StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(unsent.size());
         return true;
@@ -73,11 +70,8 @@ final class RepairQueue {
 
     /** Records that the live lane has sent the document, or cannot send it. Returns whether it was an unsent repair. */
     boolean markSent(DocumentKey key) {
-        if (unsent.isEmpty() || !unsent.remove(key)) {
+        if (!unsent.remove(key)) {
             return false;
-        }
-        if (sent.isEmpty()) {
-            sent = new ArrayList<>();
         }
         sent.add(key);
         return true;
@@ -89,16 +83,14 @@ final class RepairQueue {
     }
 
     void onCut() {
-        closed = closed.isEmpty()
-                ? sent
-                : Stream.concat(closed.stream(), sent.stream()).toList();
-        sent = List.of();
+        closed.addAll(sent);
+        sent = new ArrayList<>();
     }
 
     /** Removes the acknowledged repairs from the store. Returns whether the next batch must be loaded now. */
     boolean onAck() {
         List<DocumentKey> acknowledged = closed;
-        closed = List.of();
+        closed = new ArrayList<>();
         if (!acknowledged.isEmpty()) {
             writer.submit(head -> head.removeRepairs(remote, acknowledged), ignored -> {});
         }

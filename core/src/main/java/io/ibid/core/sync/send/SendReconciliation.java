@@ -110,7 +110,7 @@ final class SendReconciliation {
     private @Nullable Run current;
 
     /** The fingerprints of the OPENs that wait for the current run, by subscription id. Empty between events if no run is current. */
-    private NavigableMap<Long, Fingerprint> queuedOpens = Collections.emptyNavigableMap();
+    private final NavigableMap<Long, Fingerprint> queuedOpens = new TreeMap<>();
 
     SendReconciliation(SendContext context, RemoteSubscriptions subscriptions, SendLanes lanes, SendPump pump) {
         this.context = context;
@@ -171,9 +171,6 @@ final class SendReconciliation {
         if (queuedOpens.containsKey(subscription.id())
                 || (subscription == run.subscription && !subscription.isComplete())) {
             throw new ProtocolException("RECON opens query " + subscription.id() + " again");
-        }
-        if (queuedOpens.isEmpty()) {
-            queuedOpens = new TreeMap<>();
         }
         queuedOpens.put(subscription.id(), theirs);
     }

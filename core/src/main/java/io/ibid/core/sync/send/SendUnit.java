@@ -72,7 +72,7 @@ final class SendUnit {
     private boolean closesReopenedCollection;
 
     /** How often NEED has named each document of the unit in flight, and the sum. */
-    private Map<DocumentKey, Integer> needsByDocument = Collections.emptyMap();
+    private final Map<DocumentKey, Integer> needsByDocument = new TreeMap<>();
 
     private long needs;
     /** How many entries of earlier sessions NEED may name besides. */
@@ -126,7 +126,7 @@ final class SendUnit {
         acknowledged = lastCut;
         closesBackfill = false;
         closesReopenedCollection = false;
-        needsByDocument = Collections.emptyMap();
+        needsByDocument.clear();
         needs = 0;
     }
 
@@ -139,9 +139,6 @@ final class SendUnit {
                     FaultCode.NEED, "NEED of " + needs + " documents of a unit that has carried " + sentDocuments);
         }
         phase = phase.transitionTo(Phase.RESENDING, this);
-        if (needsByDocument.isEmpty()) {
-            needsByDocument = new TreeMap<>();
-        }
         for (Message.NeededDocument document : need.documents()) {
             DocumentKey key = document.key();
             int times = needsByDocument.merge(key, 1, Integer::sum);

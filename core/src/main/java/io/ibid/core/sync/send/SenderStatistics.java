@@ -23,7 +23,7 @@ public final class SenderStatistics {
     private long closedDocuments;
     private long closedBytes;
 
-    private SortedMap<String, Withheld> withheldByCollection = Collections.emptySortedMap();
+    private final SortedMap<String, Withheld> withheldByCollection = new TreeMap<>();
     private long withheldBySubscription;
 
     /** The last documents that our own login could not hand over. */
@@ -76,9 +76,6 @@ public final class SenderStatistics {
     }
 
     private Withheld withheld(String collection) {
-        if (withheldByCollection.isEmpty()) {
-            withheldByCollection = new TreeMap<>();
-        }
         return withheldByCollection.computeIfAbsent(collection, name -> new Withheld());
     }
 

@@ -18,8 +18,8 @@ final class Dictionary<T> {
     private static final int SIZE_MIN = 4;
 
     private final SyncThreshold size;
-    /** Only the writer fills it. Allocated on first use, because most sessions are idle most of the time. */
-    private Map<T, Integer> numberByValue = Collections.emptyMap();
+    /** Only the writer fills it. */
+    private final Map<T, Integer> numberByValue = new LinkedHashMap<>();
 
     private @Nullable Object[] values = NOTHING;
     private int used;
@@ -67,9 +67,6 @@ final class Dictionary<T> {
     void addIndexed(T value) {
         if (next < used) {
             numberByValue.remove(get(next + 1L));
-        }
-        if (numberByValue.isEmpty()) {
-            numberByValue = new LinkedHashMap<>();
         }
         numberByValue.put(value, next + 1);
         add(value);
