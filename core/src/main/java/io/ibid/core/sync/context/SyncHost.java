@@ -22,7 +22,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The parts of a database that all its sessions share. Loop only.
+ * The parts of a database that all its sessions share. A session hands them on: a class that needs a part by itself takes it in its
+ * constructor. Loop only.
  *
  * @param snapshots see {@link #published}
  * @param writers see {@link #writer}

@@ -55,7 +55,7 @@ final class AntiEntropy {
         long dueWallMs = Math.min(tokens.lastAntiEntropyMs(), nowMs)
                 + intervalMs
                 - jitterMs
-                + context.host().env().randomness().below(2 * jitterMs);
+                + context.env().randomness().below(2 * jitterMs);
         dueMs = context.monotonicMs() + Math.max(Math.min(DELAY_MS_MIN, intervalMs), dueWallMs - nowMs);
     }
 

@@ -30,7 +30,7 @@ final class EarlyVerification {
     void add(List<Message.Entry> entries) {
         for (Message.Entry entry : entries) {
             if (entry.signature() != null
-                    && !context.host().access().mayWrite(context.remote(), entry.key())
+                    && !context.access().mayWrite(context.remote(), entry.key())
                     && entry.delta().complete()) {
                 waiting.add(entry);
             }
@@ -44,8 +44,8 @@ final class EarlyVerification {
         List<Message.Entry> entries = waiting;
         waiting = new ArrayList<>();
         isRunning = true;
-        List<PeerKey> authorities = context.host().access().login().authorities();
-        Published snapshot = context.host().published();
+        List<PeerKey> authorities = context.access().login().authorities();
+        Published snapshot = context.published();
         context.scan(
                 snapshot, () -> entries.stream().allMatch(entry -> verify(entry, snapshot, authorities)), ignored -> {
                     isRunning = false;

@@ -85,14 +85,14 @@ final class EvictionReporter {
 
     /** Omits the documents that the remote peer may not read, since it must not learn their ids. */
     List<DocumentKey> revealable(List<DocumentKey> documents) {
-        Access access = context.host().access();
+        Access access = context.access();
         return documents.stream()
                 .filter(key -> access.mayRead(context.remote(), key))
                 .toList();
     }
 
     void addBacklog(List<EvictionPosition> evictions) {
-        Access access = context.host().access();
+        Access access = context.access();
         evictions.stream()
                 .filter(eviction -> access.mayRead(context.remote(), documentOf(eviction)))
                 .forEach(backlog::add);
@@ -109,7 +109,7 @@ final class EvictionReporter {
     }
 
     private List<EvictionPosition> takePage() {
-        int listBytes = context.host().config().listBytesMax();
+        int listBytes = context.config().listBytesMax();
         ListBudget budget = new ListBudget(
                 isPaged() ? Math.min(listBytes, SyncThreshold.EVICTION_PAGE_BYTES.intValue()) : listBytes);
         List<EvictionPosition> page = new ArrayList<>();
@@ -174,7 +174,7 @@ final class EvictionReporter {
         unsent = new ArrayList<>();
         while (!rest.isEmpty()) {
             List<DocumentKey> part =
-                    rest.subList(0, ListBudget.countFitting(context.host().config(), rest));
+                    rest.subList(0, ListBudget.countFitting(context.config(), rest));
             rest = rest.subList(part.size(), rest.size());
             lastForget++;
             part.forEach(key ->

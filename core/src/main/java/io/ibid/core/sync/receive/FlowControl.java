@@ -71,7 +71,7 @@ final class FlowControl {
         }
         if (poll == null && (!mayBackfill || quota.isFull())) {
             // Other sessions free space without notifying this one.
-            poll = context.host().env().timers().after(POLL_MS, () -> {
+            poll = context.env().timers().after(POLL_MS, () -> {
                 poll = null;
                 context.session().event(this::grantCredit);
             });
@@ -91,14 +91,14 @@ final class FlowControl {
             log.warn(
                     "The backfill from {} is paused until space is free: too much is staged for the {} bytes of staging_bytes_max",
                     context.remote().peerKey(),
-                    context.host().config().stagingBytesMax());
+                    context.config().stagingBytesMax());
         }
         return false;
     }
 
     /** Whether the unit on the live lane can never be staged, or has kept the quota full for too long. */
     private boolean overflowsStaging() {
-        SyncConfig config = context.host().config();
+        SyncConfig config = context.config();
         long staged = lanes.liveBytes();
         long nowMs = context.monotonicMs();
         // One credit window is too little to blame, and behind a pending CUT the sender waits for us.
@@ -111,9 +111,9 @@ final class FlowControl {
     /** The sender breaks no rule: it cannot know this peer's setting. */
     private void disconnect() {
         String cause = "a unit of more than " + lanes.liveBytes() + " bytes cannot be staged: staging_bytes_max allows "
-                + context.host().config().stagingBytesMax() + " for all remote peers; raise it";
+                + context.config().stagingBytesMax() + " for all remote peers; raise it";
         log.warn("Disconnecting {}: {}", context.remote().peerKey(), cause);
-        context.host().reportError(context.remote(), cause);
+        context.reportError(cause);
         context.session().fail(FaultCode.LIMIT, cause, SyncThreshold.STORAGE_BACKOFF_MS.value());
         // Resumed, the unit would overflow again. Sent anew it may fit, since it holds only the latest versions.
         context.registry().interrupted().discard(context.sender());

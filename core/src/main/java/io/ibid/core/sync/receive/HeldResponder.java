@@ -118,7 +118,7 @@ final class HeldResponder {
         phase = phase.transitionTo(Phase.SCANNING, this);
         Message.Held open = Objects.requireNonNull(request);
         String collection = open.collection();
-        Published snapshot = context.host().published();
+        Published snapshot = context.published();
         HeldDocuments held = new HeldDocuments(
                 collection,
                 queries.on(collection),

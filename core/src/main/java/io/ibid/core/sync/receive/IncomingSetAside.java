@@ -122,7 +122,7 @@ final class IncomingSetAside {
                 String text = "refused a change of document " + key.id() + " in " + key.collection()
                         + ", and any like it: " + reason.text();
                 log.warn("{}: {}", context.remote().peerKey(), text);
-                context.host().reportError(context.remote(), text);
+                context.reportError(text);
             }
         });
         earlier.add(refusals);

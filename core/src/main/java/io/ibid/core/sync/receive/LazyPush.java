@@ -114,7 +114,7 @@ final class LazyPush {
     private void startWait() {
         wait = Wait.RUNNING;
         long unit = acknowledgedUnits;
-        Env env = context.host().env();
+        Env env = context.env();
         env.timers().after(timeoutMs + env.randomness().below(2 * timeoutMs), () -> {
             if (unit == acknowledgedUnits) {
                 context.session().event(this::endWait);

@@ -54,7 +54,7 @@ final class ProgressiveApplier {
     boolean isAllowedFor(Message.ResumeOk ok) {
         return ok.lane() != ReceiveLanes.LIVE
                 && (context.remote().isServer() || Ablation.PROGMULTI.isOn())
-                && !context.host().config().isServer()
+                && !context.config().isServer()
                 && context.registry().initialSync().isProgressiveFor(ok.bytes());
     }
 
@@ -64,7 +64,7 @@ final class ProgressiveApplier {
         if (writer.isBusy() || held.isBusy()) {
             return;
         }
-        long batchBytesMin = context.session().creditBytes(context.host().config()) / BATCHES_PER_CREDIT_WINDOW;
+        long batchBytesMin = context.session().creditBytes(context.config()) / BATCHES_PER_CREDIT_WINDOW;
         for (ReceiveLane lane : lanes.backfills()) {
             if (lane.isProgressive()
                     && lane.staging().bytes() >= batchBytesMin

@@ -122,7 +122,7 @@ final class QueryReconciliation {
             Purpose purpose,
             Listener listener) {
         this.context = context;
-        this.handover = context.host().access().handover(context.remote());
+        this.handover = context.access().handover(context.remote());
         this.key = key;
         this.query = query;
         this.selection = selection;
@@ -260,7 +260,7 @@ final class QueryReconciliation {
     private SortedMap<Long, VersionVector> pickWanted(SortedSet<Long> missing, SortedSet<Long> departed) {
         long max = SyncThreshold.RECONCILIATION_WANTED.value();
         long start = missing.size() + departed.size() > max
-                ? context.host().env().randomness().below(Long.MAX_VALUE) << 1
+                ? context.env().randomness().below(Long.MAX_VALUE) << 1
                 : Long.MIN_VALUE;
         SortedMap<Long, VersionVector> wanted = new TreeMap<>();
         Stream.of(missing, departed.tailSet(start), departed.headSet(start))
@@ -306,7 +306,7 @@ final class QueryReconciliation {
                     + ListBudget.BYTES_PER_ACTOR * entry.getValue().size();
             if (SyncThreshold.LIST_ITEMS.isReachedBy(part.size())
                     || SyncThreshold.LIST_BYTES.observe(
-                            bytes > context.host().config().listBytesMax())) {
+                            bytes > context.config().listBytesMax())) {
                 send(new ReconStep.Want(part, false));
                 part = new ArrayList<>();
                 bytes = 0;
@@ -338,7 +338,7 @@ final class QueryReconciliation {
     }
 
     private <T> void scan(Function<Published, T> work, Consumer<T> then) {
-        Published snapshot = context.host().published();
+        Published snapshot = context.published();
         context.offload(() -> work.apply(snapshot), task -> {
             snapshot.close();
             continueWith(task, then);

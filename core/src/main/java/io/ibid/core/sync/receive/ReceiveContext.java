@@ -1,5 +1,8 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.env.Env;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
@@ -23,6 +26,20 @@ import org.jspecify.annotations.Nullable;
 /** What every part of one {@link Receiver} works with: the database, the session and the remote peer. Loop only. */
 record ReceiveContext(
         SyncHost host, ReceiverRegistry registry, SessionContext session, RemotePeer remote, PeerProgress progress) {
+SyncConfig config() { return host.config(); }
+
+Env env() { return host.env(); }
+
+Access access() { return host.access(); }
+
+/** Opens a snapshot of the newest durable state, which the caller closes. */
+Published published() { return host.published(); }
+
+void refreshStatus() { host.refreshStatus(); }
+
+/** Shows the error as the remote peer's {@code last_error}. */
+void reportError(String error) { host.reportError(remote, error); }
+
 
     /** The sender's store, under which resume tokens and interrupted backfills are kept. */
     StoreId sender() {

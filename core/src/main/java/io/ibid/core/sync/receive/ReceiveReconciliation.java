@@ -160,7 +160,7 @@ round.addAll(complete);
     }
 
     private void start(long id) {
-        Published snapshot = context.host().published();
+        Published snapshot = context.published();
         Selection selection = Selection.of(queries.query(id), snapshot);
         QueryReconciliation.Purpose purpose = purposeOf(id, selection);
         long own = selection.documents(snapshot);

@@ -132,7 +132,7 @@ public final class Receiver {
     }
 
     private void prepareResume() {
-        Published snapshot = context.host().published();
+        Published snapshot = context.published();
         ResumeToken token = tokens.load(snapshot);
         startedWithoutToken = !tokens.hasPosition();
         readEvictions(
@@ -165,7 +165,7 @@ public final class Receiver {
      */
     public void onRemoteBackfillOffer() {
         if (startedWithoutToken) {
-            readEvictions(context.host().published(), EvictionPosition.after(0), evicted -> {
+            readEvictions(context.published(), EvictionPosition.after(0), evicted -> {
                 // With more, our sender has not resumed the lane.
                 if (!SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
                     evictions.addBacklog(evicted);
@@ -212,7 +212,7 @@ public final class Receiver {
         if (setAside.takeUnreported()) {
             antiEntropy.scheduleNow();
         }
-        context.host().refreshStatus();
+        context.refreshStatus();
     }
 
     private List<InterruptedLane> takeInterruptedLanes() {
@@ -270,7 +270,7 @@ public final class Receiver {
         if (reset.reason() != Message.Reset.Reason.FILTER) {
             reconciliation.offerSurplusOf(reset.collections());
         }
-        context.host().refreshStatus();
+        context.refreshStatus();
     }
 
     public void on(Message.ResumeOk ok) {
@@ -380,7 +380,7 @@ public final class Receiver {
             revisions.forEach(context.session()::send);
             reconciliation.dropCancelled();
             lanes.abandonUnwanted();
-            context.host().refreshStatus();
+            context.refreshStatus();
         }
     }
 

@@ -48,7 +48,7 @@ final class SurplusOffer {
     }
 
     private void offerPageAfter(@Nullable ChangeEntry position) {
-        Published snapshot = context.host().published();
+        Published snapshot = context.published();
         context.scan(snapshot, () -> readPage(snapshot, position), page -> {
             context.session().enqueueSurplus(page.documents);
             if (page.last == null) {

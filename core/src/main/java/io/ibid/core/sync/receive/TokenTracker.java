@@ -254,7 +254,7 @@ final class TokenTracker {
             save();
         } else if (!isSaveScheduled) {
             isSaveScheduled = true;
-            context.host().env().timers().after(SyncThreshold.TOKEN_SAVE_MS.startTimer(), () -> {
+            context.env().timers().after(SyncThreshold.TOKEN_SAVE_MS.startTimer(), () -> {
                 SyncThreshold.TOKEN_SAVE_MS.expired();
                 isSaveScheduled = false;
                 save();

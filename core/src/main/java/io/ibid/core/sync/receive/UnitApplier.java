@@ -238,14 +238,14 @@ final class UnitApplier {
         context.session().send(new Message.Ack(cut.commit()));
         lazyPush.onAcknowledged(wasRedundant);
         onAcknowledged.run();
-        context.host().refreshStatus();
+        context.refreshStatus();
     }
 
     /** Documents that do not fit into one NEED stay in the unit, and are found again at the next CUT. */
     private void sendNeed(Need need) {
         clearCut(Phase.MISSING_BASE);
         List<Message.NeededDocument> wanted = new ArrayList<>();
-        ListBudget budget = new ListBudget(context.host().config());
+        ListBudget budget = new ListBudget(context.config());
         for (Need.Document document : need.documents()) {
             if (!budget.tryAdd(document.key(), document.vector().size())) {
                 break;

@@ -74,7 +74,7 @@ final class IndexedBackfill {
         SortedMap<String, List<SubscriptionQuery>> queries = subscriptions.unpinnedQueries();
         queries.entrySet()
                 .removeIf(entry -> !entry.getValue().stream().allMatch(query -> query.mayUse(source.indexes()))
-                        || !context.host().access().isInScope(context.remote(), entry.getKey())
+                        || !context.access().isInScope(context.remote(), entry.getKey())
                         || !SyncThreshold.INDEXED_BACKFILL_DOCUMENTS.isExceededBy(source.count(entry.getKey())));
         queries.keySet().forEach(candidates::requestFilter);
         return queries.isEmpty() ? null : new IndexedBackfill(context, candidates, queries);
@@ -119,7 +119,7 @@ final class IndexedBackfill {
                 result.set(list(snapshot));
             }
         };
-        context.host().env().offload().run(listing, failure -> {
+        context.env().offload().run(listing, failure -> {
             snapshot.close();
             context.session().event(() -> onListed(Objects.requireNonNull(result.get())));
         });

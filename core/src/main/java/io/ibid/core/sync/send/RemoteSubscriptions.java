@@ -1,5 +1,7 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.sync.subscription.RoutingFields;
+import io.ibid.core.sync.subscription.QueryCache;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
@@ -23,6 +25,8 @@ final class RemoteSubscriptions {
     private static final Logger log = Logs.of(RemoteSubscriptions.class);
 
     private final SendContext context;
+    private final RoutingFields routing;
+    private final QueryCache queryCache;
 
     /** By ascending id. */
     private List<RemoteSubscription> all = List.of();
@@ -33,8 +37,10 @@ final class RemoteSubscriptions {
     private List<SubscriptionQuery> allQueries = List.of();
     private long revision;
 
-    RemoteSubscriptions(SendContext context) {
-        this.context = context;
+    RemoteSubscriptions(SendContext context, QueryCache queryCache, RoutingFields routing) {
+this.context = context;
+this.routing = routing;
+this.queryCache = queryCache;
     }
 
     /** The revision of the last SUBS; 0 before the first. */
@@ -109,11 +115,11 @@ final class RemoteSubscriptions {
         }
         SubscriptionQuery query;
         try {
-            query = context.host().queryCache().get(added.text(), added.arguments());
+            query = queryCache.get(added.text(), added.arguments());
         } catch (IbidException e) {
             throw new ProtocolException("invalid subscription query " + added.id() + " in SUBS: " + e.getMessage());
         }
-        context.host().routing().add(query);
+        routing.add(query);
         if (!query.isSystem() && context.tags().include(query.collection())) {
             log.warn(
                     "Remote peer {} subscribes to collection {}, which it may not read: the subscription matches nothing",

@@ -46,6 +46,7 @@ final class RetainedOffers {
     private static final long RETRY_MS_PER_DOCUMENT = 1_000;
 
     private final SendContext context;
+    private final Deliveries deliveries;
     private final RemotePeer remote;
     private final SendLanes lanes;
 
@@ -97,8 +98,9 @@ final class RetainedOffers {
      */
     private record Offer(Step step, List<Entry> copies, boolean isOfOthers) {}
 
-    RetainedOffers(SendContext context, SendLanes lanes) {
-        this.context = context;
+    RetainedOffers(SendContext context, SendLanes lanes, Deliveries deliveries) {
+this.context = context;
+this.deliveries = deliveries;
         this.remote = context.remote();
         this.lanes = lanes;
     }
@@ -175,7 +177,7 @@ final class RetainedOffers {
         Round(Published snapshot) {
             this.snapshot = snapshot;
             this.retained = snapshot.retained();
-            this.own = new OwnChanges(snapshot, context.host().deliveries());
+            this.own = new OwnChanges(snapshot, deliveries);
         }
 
         void offer(DocumentKey key, Step wanted) {
@@ -184,7 +186,7 @@ final class RetainedOffers {
             List<Copy> permitted =
                     all.stream().filter(this::isPermittedByAuthor).toList();
             boolean mayWrite =
-                    context.host().access().login().grant().permissions().mayWrite(key.collection(), key.id());
+                    context.access().login().grant().permissions().mayWrite(key.collection(), key.id());
             if (wanted != Step.START) {
                 send(key, wanted, permitted);
             } else if (mayWrite && !permitted.isEmpty()) {
@@ -337,7 +339,7 @@ final class RetainedOffers {
         return refused.entrySet().stream()
                 .filter(each -> each.getValue().isOfOthers
                         || (each.getValue().step == Step.QUESTION
-                                && !context.host().access().mayReceive(each.getKey())))
+                                && !context.access().mayReceive(each.getKey())))
                 .map(Map.Entry::getKey);
     }
 
@@ -349,7 +351,6 @@ final class RetainedOffers {
 
     /** Releases the copies whose delivery the ACK confirms, and queues the second digests. */
     void onAck() {
-        Deliveries deliveries = context.host().deliveries();
         List<Entry> confirmed = new ArrayList<>();
         List<DocumentKey> lacking = new ArrayList<>();
         closed.forEach((key, offer) -> {
@@ -379,8 +380,7 @@ final class RetainedOffers {
 
     /** Tries again while the disk is full. If the session ends first, the next one offers the copies again. */
     private void release(List<Entry> confirmed) {
-        context.host()
-                .deliveries()
+        deliveries
                 .release(
                         confirmed,
                         left -> context.timers()

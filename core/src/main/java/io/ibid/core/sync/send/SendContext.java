@@ -1,5 +1,9 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.store.read.Published;
+import io.ibid.core.sync.peer.Access;
+import io.ibid.core.env.Env;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.context.SessionContext;
@@ -29,6 +33,15 @@ record SendContext(
         OutgoingSetAside setAside,
         SenderStatistics statistics,
         Runnable wake) {
+SyncConfig config() { return host.config(); }
+
+Env env() { return host.env(); }
+
+Access access() { return host.access(); }
+
+/** Opens a snapshot of the newest durable state, which the caller closes. */
+Published published() { return host.published(); }
+
 
     /** Whether both our sync scopes and the remote peer's permissions allow it to receive the document. */
     boolean mayShare(DocumentKey document) {

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.read.Published;
@@ -43,6 +44,7 @@ final class SendPump {
     }
 
     private final SendContext context;
+    private final ProgressiveSync progressiveSync;
     private final SessionContext session;
     private final RemoteSubscriptions subscriptions;
     private final SendLanes lanes;
@@ -70,8 +72,9 @@ final class SendPump {
             RemoteSubscriptions subscriptions,
             SendLanes lanes,
             SendUnit unit,
-            RetainedOffers retained) {
-        this.context = context;
+            RetainedOffers retained, ProgressiveSync progressiveSync) {
+this.context = context;
+this.progressiveSync = progressiveSync;
         this.session = context.session();
         this.subscriptions = subscriptions;
         this.lanes = lanes;
@@ -196,7 +199,7 @@ final class SendPump {
         } else if (SyncThreshold.LINK_QUEUE_BYTES.isExceededBy(session.queuedBytes())) {
             wakesOnDrain = true;
         } else {
-            try (Published snapshot = context.host().published()) {
+            try (Published snapshot = context.published()) {
                 if (departures.hasUnchecked()) {
                     drainFullQueues(snapshot);
                 } else {
@@ -218,7 +221,7 @@ final class SendPump {
 
     private void advanceLanes(Published snapshot) {
         long windowMs = Math.max(
-                context.host().config().batchWindowMs(), session.profile().batchWindowMs());
+                context.config().batchWindowMs(), session.profile().batchWindowMs());
         long batchMs = unit.batchDelayMs(windowMs, context.nowMs());
         if (lanes.live().stream().isLazy() && !lanes.hasBackfill()) {
             batchMs = Math.max(batchMs, unit.digestDelayMs(context.nowMs()));
@@ -313,7 +316,7 @@ final class SendPump {
     }
 
     private boolean wouldPassOnProgressiveSync() {
-        return context.host().progressiveSync().withholdsFrom(context.remote().storeId(), lanes::covers)
+        return progressiveSync.withholdsFrom(context.remote().storeId(), lanes::covers)
                 && !Ablation.DIRTYCUT.isOn();
     }
 

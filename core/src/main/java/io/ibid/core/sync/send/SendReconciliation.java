@@ -194,9 +194,9 @@ final class SendReconciliation {
     }
 
     private void startRun(RemoteSubscription subscription, Fingerprint theirs) {
-        Access access = context.host().access();
+        Access access = context.access();
         RemotePeer remote = context.remote();
-        Published snapshot = context.host().published();
+        Published snapshot = context.published();
         Selection selection =
                 Selection.of(subscription.query(), snapshot).within(collection -> access.isInScope(remote, collection));
         Run run = new Run(subscription, selection, snapshot.commitId());
@@ -282,7 +282,7 @@ final class SendReconciliation {
             return;
         }
         run.transitionTo(Phase.LOOKING_UP);
-        Published snapshot = context.host().published();
+        Published snapshot = context.published();
         offload(
                 run,
                 () -> lookUp(run, snapshot),
@@ -336,7 +336,7 @@ final class SendReconciliation {
     /** Does the work off the loop. Back on the loop it always calls {@code release}, and then continues the run with the result. */
     private <T> void offload(Run run, Supplier<T> work, Runnable release, Consumer<T> then) {
         AtomicReference<T> result = new AtomicReference<>();
-        context.host().env().offload().run(() -> result.set(work.get()), failure -> {
+        context.env().offload().run(() -> result.set(work.get()), failure -> {
             release.run();
             continueRun(run, () -> {
                 if (failure == null) {

@@ -79,9 +79,9 @@ final class SendStream {
                 number,
                 context.out(),
                 context.staging(),
-                context.host().env().memory().of(MemoryUse.SYNC_STAGING));
+                context.env().memory().of(MemoryUse.SYNC_STAGING));
         this.chunkBytes = Math.min(
-                context.host().config().chunkBytes(),
+                context.config().chunkBytes(),
                 context.session().profile().frameBytes());
     }
 
@@ -124,13 +124,13 @@ final class SendStream {
     }
 
     private void handOver(Record record, Known base, boolean isDigest) {
-        Handover handover = context.host().access().handover(context.remote());
+        Handover handover = context.access().handover(context.remote());
         if (handover.isSentAsUsual(record.key())) {
             write(record, base, isDigest);
             return;
         }
         Handover.Offer offer;
-        try (Published snapshot = context.host().published()) {
+        try (Published snapshot = context.published()) {
             offer = handover.offer(snapshot, record);
         }
         if (offer.signedForm() != null) {
@@ -151,7 +151,7 @@ final class SendStream {
 
     /** Like {@link SendContext#mayShare}, but counts the documents that are withheld. */
     private boolean checkAccess(DocumentKey key) {
-        Access access = context.host().access();
+        Access access = context.access();
         RemotePeer remote = context.remote();
         String collection = key.collection();
         if (!access.isInScope(remote, collection)) {

@@ -87,10 +87,10 @@ public final class Sender {
                 new OutgoingSetAside(host, session, remote, this::wake),
                 new SenderStatistics(),
                 this::wake);
-        this.subscriptions = new RemoteSubscriptions(context);
+        this.subscriptions = new RemoteSubscriptions(context, host.queryCache(), host.routing());
         this.lanes = new SendLanes(context);
-        this.retained = new RetainedOffers(context, lanes);
-        this.pump = new SendPump(context, subscriptions, lanes, unit, retained);
+        this.retained = new RetainedOffers(context, lanes, host.deliveries());
+        this.pump = new SendPump(context, subscriptions, lanes, unit, retained, host.progressiveSync());
         this.reconciliation = new SendReconciliation(context, subscriptions, lanes, pump);
     }
 
