@@ -1,7 +1,7 @@
 package io.ibid;
 
-import static io.ibid.core.threshold.SdkThreshold.CLOSE_ABORT_MS;
-import static io.ibid.core.threshold.SdkThreshold.CLOSE_DRAIN_MS;
+import static io.ibid.peer.threshold.SdkThreshold.CLOSE_ABORT_MS;
+import static io.ibid.peer.threshold.SdkThreshold.CLOSE_DRAIN_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

@@ -19,7 +19,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.query.data.Warning;
-import io.ibid.peer.threshold.SdkThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
@@ -31,6 +30,7 @@ import io.ibid.peer.runtime.LogLines;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.StatementWarnings;
+import io.ibid.peer.threshold.SdkThreshold;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;

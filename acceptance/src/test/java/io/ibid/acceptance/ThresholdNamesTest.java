@@ -17,19 +17,28 @@ class ThresholdNamesTest {
     void names_are_unique_across_modules() throws Exception {
         List<Threshold> all = new ArrayList<>();
         try (Stream<Path> modules = Files.list(Path.of(".."))) {
-            for (Path sources : modules.map(module -> module.resolve("src/main/java")).filter(Files::isDirectory).toList()) {
+            for (Path sources : modules.map(module -> module.resolve("src/main/java"))
+                    .filter(Files::isDirectory)
+                    .toList()) {
                 for (String name : thresholdEnums(sources)) {
-                    all.addAll(List.of(Class.forName(name).asSubclass(Threshold.class).getEnumConstants()));
+                    all.addAll(List.of(
+                            Class.forName(name).asSubclass(Threshold.class).getEnumConstants()));
                 }
             }
         }
-        assertThat(all).extracting(Threshold::name).contains("ENTRY_BYTES", "UPLOAD_BYTES").doesNotHaveDuplicates();
+        assertThat(all)
+                .extracting(Threshold::name)
+                .contains("ENTRY_BYTES", "UPLOAD_BYTES")
+                .doesNotHaveDuplicates();
     }
 
     private static List<String> thresholdEnums(Path sources) throws IOException {
         try (Stream<Path> files = Files.walk(sources)) {
             return files.filter(file -> file.getFileName().toString().matches(".+Threshold\\.java"))
-                    .map(file -> sources.relativize(file).toString().replace(".java", "").replaceAll("[/\\\\]", "."))
+                    .map(file -> sources.relativize(file)
+                            .toString()
+                            .replace(".java", "")
+                            .replaceAll("[/\\\\]", "."))
                     .toList();
         }
     }

@@ -2,13 +2,13 @@ package io.ibid.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.server.threshold.ListenerThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.server.api.AttachmentUploadTest;
 import io.ibid.server.filter.RepeatedRequestsTest;
 import io.ibid.server.filter.TrafficPolicyTest;
 import io.ibid.server.http.GzipTest;
+import io.ibid.server.threshold.ListenerThreshold;
 import io.ibid.server.tls.HandshakeQueueTest;
 import io.ibid.server.tls.TlsTest;
 import java.nio.file.Path;

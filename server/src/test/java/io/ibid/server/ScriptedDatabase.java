@@ -1,6 +1,5 @@
 package io.ibid.server;
 
-import java.util.function.LongPredicate;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -23,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A database whose statements are stage directions: {@code ROWS 10 100}, {@code INSERT a b}, {@code FAIL query/invalid text}, … */

@@ -22,7 +22,6 @@ import static io.ibid.server.threshold.ServerThreshold.WEBSOCKET_QUEUED_FRAMES;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
@@ -35,6 +34,7 @@ import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.admin.BackupRouteTest;
 import io.ibid.server.api.ObserveTest;
 import io.ibid.server.auth.ApiKey;
+import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.server.transfer.TransferRoutesTest;
 import io.ibid.testkit.Wait;
 import java.io.IOException;

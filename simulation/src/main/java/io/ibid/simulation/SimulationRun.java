@@ -231,11 +231,11 @@ public final class SimulationRun implements Cluster {
     /** Likewise, for people to look at. */
     static Report run(RunPlan plan, Consumer<String> trace) {
         Trace.LEGEND.forEach(trace);
-Report report = runTuned(plan, trace);
+        Report report = runTuned(plan, trace);
         if (plan.tuning() != null) {
             trace.accept("# thresholds: " + plan.tuning());
         }
-return report;
+        return report;
     }
 
     private static Report runTuned(RunPlan plan, Consumer<String> trace) {

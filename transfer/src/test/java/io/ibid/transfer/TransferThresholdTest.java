@@ -12,9 +12,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.threshold.ThresholdCoverage;
-import io.ibid.transfer.file.TransferThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.file.TransferThreshold;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;

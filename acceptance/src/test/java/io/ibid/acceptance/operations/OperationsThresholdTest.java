@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.cli.config.Configuration;
-import io.ibid.server.threshold.OperationsThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.DiskUsage;
+import io.ibid.server.threshold.OperationsThreshold;
 import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

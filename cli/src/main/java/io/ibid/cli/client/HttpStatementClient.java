@@ -1,10 +1,10 @@
 package io.ibid.cli.client;
 
 import io.ibid.core.store.record.AttachmentId;
-import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.transfer.client.Answer;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.message.CommandFailure;

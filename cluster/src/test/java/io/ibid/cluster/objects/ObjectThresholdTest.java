@@ -3,8 +3,8 @@ package io.ibid.cluster.objects;
 import static io.ibid.cluster.objects.store.ObjectThreshold.OBJECT_PART_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.cluster.objects.store.S3StoreTest;
 import io.ibid.cluster.objects.store.ObjectThreshold;
+import io.ibid.cluster.objects.store.S3StoreTest;
 import io.ibid.core.threshold.Tuning;
 import java.io.IOException;
 import java.nio.file.Path;

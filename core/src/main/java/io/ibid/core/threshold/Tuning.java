@@ -1,7 +1,5 @@
 package io.ibid.core.threshold;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,9 +20,9 @@ public final class Tuning {
     private static volatile @Nullable Supplier<@Nullable Tuning> source;
 
     /** The seed from which tiny values are drawn; null for the values of production. */
-private final @Nullable Long seed;
-/** The values that were set, and those that have been read. */
-private final Map<Threshold, Long> values;
+    private final @Nullable Long seed;
+    /** The values that were set, and those that have been read. */
+    private final Map<Threshold, Long> values;
 
     private final Ablation ablation;
     private final ThresholdCoverage coverage;
@@ -38,33 +36,43 @@ private final Map<Threshold, Long> values;
     private Tuning(@Nullable Long seed, Map<Threshold, Long> values, Ablation ablation, ThresholdCoverage coverage) {
         this.ablation = ablation;
         this.seed = seed;
-this.values = values;
+        this.values = values;
         this.coverage = coverage;
     }
 
     /** The values of production. Inside the scope of another tuning it reports to that one's coverage, so a test can reuse other tests. */
-    public static Tuning production() { return drawnFrom(null); }
+    public static Tuning production() {
+        return drawnFrom(null);
+    }
 
     /**
      * Tiny values for a quarter, a half, three quarters or all of the tunable thresholds, as the seed says: one tiny threshold can hide
      * the path behind another. A value depends on the seed and the threshold's name alone, so a new threshold changes no other draw.
      */
-    public static Tuning tiny(long seed) { return drawnFrom(seed); }
+    public static Tuning tiny(long seed) {
+        return drawnFrom(seed);
+    }
 
-private static Tuning drawnFrom(@Nullable Long seed) {
-Tuning outer = current();
-return new Tuning(seed, new ConcurrentHashMap<>(), Ablation.NONE, outer == null ? new ThresholdCoverage() : outer.coverage);
-}
+    private static Tuning drawnFrom(@Nullable Long seed) {
+        Tuning outer = current();
+        return new Tuning(
+                seed,
+                new ConcurrentHashMap<>(),
+                Ablation.NONE,
+                outer == null ? new ThresholdCoverage() : outer.coverage);
+    }
 
-private long draw(Threshold threshold) {
-Threshold.Range range = threshold.range();
-if (seed == null) { return range.production(); }
-int quarters = 1 + Math.floorMod(mix(seed), 4);
-long bits = mix(mix(seed) + threshold.name().hashCode());
-return Math.floorMod(bits, 4) < quarters
- ? range.tinyMin() + Math.floorMod(mix(bits), range.tinyMax() - range.tinyMin() + 1)
- : range.production();
-}
+    private long draw(Threshold threshold) {
+        Threshold.Range range = threshold.range();
+        if (seed == null) {
+            return range.production();
+        }
+        int quarters = 1 + Math.floorMod(mix(seed), 4);
+        long bits = mix(mix(seed) + threshold.name().hashCode());
+        return Math.floorMod(bits, 4) < quarters
+                ? range.tinyMin() + Math.floorMod(mix(bits), range.tinyMax() - range.tinyMin() + 1)
+                : range.production();
+    }
 
     /** Spreads the bits of a number. The core may not use the JDK's random generators. */
     private static long mix(long number) {
@@ -126,14 +134,14 @@ return Math.floorMod(bits, 4) < quarters
     }
 
     /** The values that differ from production, of the thresholds that were set or have been read so far. */
-@Override
-public String toString() {
-StringJoiner text = new StringJoiner(" ").setEmptyValue("production thresholds");
-values.entrySet().stream()
- .filter(entry -> entry.getValue() != entry.getKey().range().production())
- .map(entry -> entry.getKey().name() + "=" + entry.getValue())
- .sorted()
- .forEach(text::add);
-return text.toString();
+    @Override
+    public String toString() {
+        StringJoiner text = new StringJoiner(" ").setEmptyValue("production thresholds");
+        values.entrySet().stream()
+                .filter(entry -> entry.getValue() != entry.getKey().range().production())
+                .map(entry -> entry.getKey().name() + "=" + entry.getValue())
+                .sorted()
+                .forEach(text::add);
+        return text.toString();
     }
 }

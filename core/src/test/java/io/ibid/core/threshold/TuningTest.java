@@ -1,8 +1,8 @@
 package io.ibid.core.threshold;
 
-import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 
 class TuningTest {
@@ -37,22 +37,26 @@ class TuningTest {
     void a_seed_always_draws_the_same_values_from_the_tiny_ranges() {
         for (long seed = 0; seed < 50; seed++) {
             Tuning tuning = Tuning.tiny(seed);
-            
+
             for (Threshold threshold : SyncThreshold.values()) {
                 Threshold.Range range = threshold.range();
                 assertThat(tuning.valueOf(threshold))
-                        .as(threshold.name()).isEqualTo(Tuning.tiny(seed).valueOf(threshold))
+                        .as(threshold.name())
+                        .isEqualTo(Tuning.tiny(seed).valueOf(threshold))
                         .matches(value ->
                                 value == range.production() || value >= range.tinyMin() && value <= range.tinyMax());
             }
         }
     }
 
-@Test
-void a_tuning_prints_the_tiny_values_that_were_read() {
-Tuning tuning = Tuning.tiny(1).with(ROWS, 3);
-assertThat(tuning).hasToString("ROWS=3");
-Arrays.stream(SyncThreshold.values()).forEach(tuning::valueOf);
-assertThat(tuning.toString().split(" ")).contains("ROWS=3").hasSizeGreaterThan(1).isSorted();
-}
+    @Test
+    void a_tuning_prints_the_tiny_values_that_were_read() {
+        Tuning tuning = Tuning.tiny(1).with(ROWS, 3);
+        assertThat(tuning).hasToString("ROWS=3");
+        Arrays.stream(SyncThreshold.values()).forEach(tuning::valueOf);
+        assertThat(tuning.toString().split(" "))
+                .contains("ROWS=3")
+                .hasSizeGreaterThan(1)
+                .isSorted();
+    }
 }

@@ -1,6 +1,7 @@
 package io.ibid.peer.threshold;
 
 import io.ibid.core.threshold.Threshold;
+
 /** Thresholds of discovery on the local network. */
 public enum DiscoveryThreshold implements Threshold {
     /** Size of a received mDNS packet; a longer one is ignored. */

@@ -1,6 +1,7 @@
 package io.ibid.peer.threshold;
 
 import io.ibid.core.threshold.Threshold;
+
 /** Thresholds of the SDK's threads, stages and logs. */
 public enum SdkThreshold implements Threshold {
     /** Time for which closing waits for submitted work; then open transactions are aborted. */

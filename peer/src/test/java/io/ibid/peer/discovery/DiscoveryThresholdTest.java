@@ -2,10 +2,10 @@ package io.ibid.peer.discovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.peer.threshold.DiscoveryThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.discovery.mdns.MdnsDiscoveryTest;
 import io.ibid.peer.discovery.mdns.MdnsScheduleTest;
+import io.ibid.peer.threshold.DiscoveryThreshold;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

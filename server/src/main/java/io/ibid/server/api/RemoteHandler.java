@@ -76,7 +76,10 @@ public final class RemoteHandler {
         ServedDatabase database = databases.of(exchange.database());
         ClientWatch client = exchange.client();
         try (RemoteQueryCall call = database.remoteQuery(
-                request.statement(), request.arguments(), exchange.isStrict(), HTTP_REMOTE_RESPONSES_BYTES::isExceededBy)) {
+                request.statement(),
+                request.arguments(),
+                exchange.isStrict(),
+                HTTP_REMOTE_RESPONSES_BYTES::isExceededBy)) {
             audit.record(
                     exchange,
                     "remote_query",

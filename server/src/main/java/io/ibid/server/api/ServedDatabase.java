@@ -1,6 +1,5 @@
 package io.ibid.server.api;
 
-import java.util.function.LongPredicate;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
@@ -16,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What the HTTP handlers need of a database: one small interface, so that they can be tested without one. */
@@ -34,7 +34,7 @@ public interface ServedDatabase {
     /**
      * Asks the devices that are connected with a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
      *
-     * @param isTooLarge whether so many bytes are beyond the limit for all responses together 
+     * @param isTooLarge whether so many bytes are beyond the limit for all responses together
      * @throws io.ibid.core.error.IbidException for everything that is wrong with the statement
      */
     RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, LongPredicate isTooLarge);

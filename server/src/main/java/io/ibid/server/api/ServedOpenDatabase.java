@@ -1,6 +1,5 @@
 package io.ibid.server.api;
 
-import java.util.function.LongPredicate;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
@@ -20,6 +19,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** An open database as the handlers see it. */
@@ -45,7 +45,8 @@ public final class ServedOpenDatabase implements ServedDatabase {
     }
 
     @Override
-    public RemoteQueryCall remoteQuery(String statement, Value.Struct arguments, boolean strict, LongPredicate isTooLarge) {
+    public RemoteQueryCall remoteQuery(
+            String statement, Value.Struct arguments, boolean strict, LongPredicate isTooLarge) {
         return database.remoteQueries().send(statement, arguments, strict, isTooLarge);
     }
 

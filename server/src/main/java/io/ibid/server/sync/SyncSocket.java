@@ -1,7 +1,7 @@
 package io.ibid.server.sync;
 
-import static io.ibid.server.threshold.ServerThreshold.WEBSOCKET_QUEUED_FRAMES;
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.WEBSOCKET_QUEUED_FRAMES;
 
 import io.helidon.common.buffers.BufferData;
 import io.helidon.common.socket.PeerInfo;

@@ -1,6 +1,7 @@
 package io.ibid.server.threshold;
 
 import io.ibid.core.threshold.Threshold;
+
 /** Thresholds of the requests and connections that the servers of a cluster forward to a database's leader. */
 public enum ForwardingThreshold implements Threshold {
     /** Time for which a request or a device waits for a leader that can be reached. */

@@ -1,6 +1,7 @@
 package io.ibid.server.threshold;
 
 import io.ibid.core.threshold.Threshold;
+
 /** Thresholds of the HTTP listener's TLS, uploads, compression and rate limits. */
 public enum ListenerThreshold implements Threshold {
     /** Time for a client's whole TLS handshake. */

@@ -1,6 +1,7 @@
 package io.ibid.server.threshold;
 
 import io.ibid.core.threshold.Threshold;
+
 /** Thresholds of a running server's configuration, audit log and metrics. */
 public enum OperationsThreshold implements Threshold {
     /** Size of a configuration file, and of a file that holds a secret. */

@@ -1,6 +1,7 @@
 package io.ibid.server.threshold;
 
 import io.ibid.core.threshold.Threshold;
+
 /** Thresholds of the HTTP server. */
 public enum ServerThreshold implements Threshold {
     /** Size of a request's body. */

@@ -2,12 +2,12 @@ package io.ibid.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.server.RealServer;
+import io.ibid.server.threshold.ServerThreshold;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;

@@ -1,6 +1,6 @@
 package io.ibid.server.api;
 
-import static io.ibid.core.threshold.ServerThreshold.HTTP_SHORT_SCAN_MS;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SHORT_SCAN_MS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;

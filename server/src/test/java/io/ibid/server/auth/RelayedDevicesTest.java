@@ -155,7 +155,8 @@ final class RelayedDevicesTest {
                         ExecuteOptions.STANDARD)
                 .close();
         assertThat(server.ask("v5", ASK_KITCHEN, "{}").body()).contains("of kitchen");
-        try (RemoteQueryCall call = gateway.remoteQueries().send(ASK_KITCHEN, Value.Struct.EMPTY, false, bytes -> false)) {
+        try (RemoteQueryCall call =
+                gateway.remoteQueries().send(ASK_KITCHEN, Value.Struct.EMPTY, false, bytes -> false)) {
             assertThat(call.await(Wait.LIMIT_MS)).isTrue();
             assertThat(((RemoteResponse.Failed) call.responses().getFirst().response()).description())
                     .contains("remoteQuery", "user of gateway");

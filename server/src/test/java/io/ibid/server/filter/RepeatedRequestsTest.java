@@ -2,9 +2,9 @@ package io.ibid.server.filter;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.server.threshold.ListenerThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.server.RealServer;
+import io.ibid.server.threshold.ListenerThreshold;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse.BodyHandlers;

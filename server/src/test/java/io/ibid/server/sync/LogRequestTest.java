@@ -170,7 +170,8 @@ class LogRequestTest {
                     .getItems()
                     .isEmpty());
             String request = "SYNC CONTEXT (PEERS WHERE true) EXECUTE FUNCTION system_request_support_bundle()";
-            try (RemoteQueryCall call = server.remoteQueries().send(request, Value.Struct.EMPTY, false, bytes -> false)) {
+            try (RemoteQueryCall call =
+                    server.remoteQueries().send(request, Value.Struct.EMPTY, false, bytes -> false)) {
                 assertThat(call.await(Wait.LIMIT_MS)).isTrue();
             }
             String id = ditto.store

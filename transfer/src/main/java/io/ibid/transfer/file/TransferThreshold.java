@@ -1,7 +1,8 @@
 package io.ibid.transfer.file;
 
-import io.ibid.server.threshold.ListenerThreshold;
 import io.ibid.core.threshold.Threshold;
+import io.ibid.server.threshold.ListenerThreshold;
+
 /** Thresholds of the commands {@code import} and {@code export}. */
 public enum TransferThreshold implements Threshold {
     /** Documents that are inserted in one transaction. */

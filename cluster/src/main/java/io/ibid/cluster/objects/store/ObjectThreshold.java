@@ -1,6 +1,7 @@
 package io.ibid.cluster.objects.store;
 
 import io.ibid.core.threshold.Threshold;
+
 /** Thresholds of a cluster's object store, which holds checkpoints and attachments. */
 public enum ObjectThreshold implements Threshold {
     /** A checkpoint or an attachment is stored in parts of this size. Each is encrypted in memory, and sent with one request. */

@@ -1,12 +1,11 @@
 package io.ibid.core.sync.context;
 
-import java.util.ArrayList;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.subscription.Selection;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -11,7 +11,6 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -173,8 +172,7 @@ final class EvictionReporter {
         List<DocumentKey> rest = unsent;
         unsent = new ArrayList<>();
         while (!rest.isEmpty()) {
-            List<DocumentKey> part =
-                    rest.subList(0, ListBudget.countFitting(context.config(), rest));
+            List<DocumentKey> part = rest.subList(0, ListBudget.countFitting(context.config(), rest));
             rest = rest.subList(part.size(), rest.size());
             lastForget++;
             part.forEach(key ->

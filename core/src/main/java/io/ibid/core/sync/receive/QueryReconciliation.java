@@ -305,8 +305,7 @@ final class QueryReconciliation {
             bytes += BYTES_PER_WANTED
                     + ListBudget.BYTES_PER_ACTOR * entry.getValue().size();
             if (SyncThreshold.LIST_ITEMS.isReachedBy(part.size())
-                    || SyncThreshold.LIST_BYTES.observe(
-                            bytes > context.config().listBytesMax())) {
+                    || SyncThreshold.LIST_BYTES.observe(bytes > context.config().listBytesMax())) {
                 send(new ReconStep.Want(part, false));
                 part = new ArrayList<>();
                 bytes = 0;

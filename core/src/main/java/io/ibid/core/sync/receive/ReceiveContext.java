@@ -1,8 +1,6 @@
 package io.ibid.core.sync.receive;
 
-import io.ibid.core.sync.peer.Access;
 import io.ibid.core.env.Env;
-import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.change.Change;
@@ -11,7 +9,9 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.context.SyncHost;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.wire.FaultCode;
@@ -26,20 +26,31 @@ import org.jspecify.annotations.Nullable;
 /** What every part of one {@link Receiver} works with: the database, the session and the remote peer. Loop only. */
 record ReceiveContext(
         SyncHost host, ReceiverRegistry registry, SessionContext session, RemotePeer remote, PeerProgress progress) {
-SyncConfig config() { return host.config(); }
+    SyncConfig config() {
+        return host.config();
+    }
 
-Env env() { return host.env(); }
+    Env env() {
+        return host.env();
+    }
 
-Access access() { return host.access(); }
+    Access access() {
+        return host.access();
+    }
 
-/** Opens a snapshot of the newest durable state, which the caller closes. */
-Published published() { return host.published(); }
+    /** Opens a snapshot of the newest durable state, which the caller closes. */
+    Published published() {
+        return host.published();
+    }
 
-void refreshStatus() { host.refreshStatus(); }
+    void refreshStatus() {
+        host.refreshStatus();
+    }
 
-/** Shows the error as the remote peer's {@code last_error}. */
-void reportError(String error) { host.reportError(remote, error); }
-
+    /** Shows the error as the remote peer's {@code last_error}. */
+    void reportError(String error) {
+        host.reportError(remote, error);
+    }
 
     /** The sender's store, under which resume tokens and interrupted backfills are kept. */
     StoreId sender() {

@@ -106,7 +106,7 @@ final class ReceiveReconciliation {
             throw new AssertionError("an anti-entropy round started during a reconciliation: " + this);
         }
         round.clear();
-round.addAll(complete);
+        round.addAll(complete);
         onRoundEnd = onEnd;
         copiesNamed.clear();
         queue.addAll(complete);

@@ -10,7 +10,6 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;

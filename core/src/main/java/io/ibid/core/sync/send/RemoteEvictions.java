@@ -3,7 +3,6 @@ package io.ibid.core.sync.send;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
-import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 

@@ -1,13 +1,13 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.sync.subscription.RoutingFields;
-import io.ibid.core.sync.subscription.QueryCache;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.subscription.QueryCache;
 import io.ibid.core.sync.subscription.QueryTable;
+import io.ibid.core.sync.subscription.RoutingFields;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -38,9 +38,9 @@ final class RemoteSubscriptions {
     private long revision;
 
     RemoteSubscriptions(SendContext context, QueryCache queryCache, RoutingFields routing) {
-this.context = context;
-this.routing = routing;
-this.queryCache = queryCache;
+        this.context = context;
+        this.routing = routing;
+        this.queryCache = queryCache;
     }
 
     /** The revision of the last SUBS; 0 before the first. */

@@ -6,12 +6,10 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /**
  * Tracks repairs: documents of which the remote peer has sent us an outdated version, for example after an eviction, a purged deletion or

@@ -99,8 +99,8 @@ final class RetainedOffers {
     private record Offer(Step step, List<Entry> copies, boolean isOfOthers) {}
 
     RetainedOffers(SendContext context, SendLanes lanes, Deliveries deliveries) {
-this.context = context;
-this.deliveries = deliveries;
+        this.context = context;
+        this.deliveries = deliveries;
         this.remote = context.remote();
         this.lanes = lanes;
     }
@@ -185,8 +185,7 @@ this.deliveries = deliveries;
             List<Copy> all = context.mayShare(key) ? retained.copies(key) : List.of();
             List<Copy> permitted =
                     all.stream().filter(this::isPermittedByAuthor).toList();
-            boolean mayWrite =
-                    context.access().login().grant().permissions().mayWrite(key.collection(), key.id());
+            boolean mayWrite = context.access().login().grant().permissions().mayWrite(key.collection(), key.id());
             if (wanted != Step.START) {
                 send(key, wanted, permitted);
             } else if (mayWrite && !permitted.isEmpty()) {
@@ -380,10 +379,9 @@ this.deliveries = deliveries;
 
     /** Tries again while the disk is full. If the session ends first, the next one offers the copies again. */
     private void release(List<Entry> confirmed) {
-        deliveries
-                .release(
-                        confirmed,
-                        left -> context.timers()
-                                .after(FIRST_RETRY_MS, () -> context.session().event(() -> release(left))));
+        deliveries.release(
+                confirmed,
+                left -> context.timers()
+                        .after(FIRST_RETRY_MS, () -> context.session().event(() -> release(left))));
     }
 }

@@ -1,14 +1,14 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.store.read.Published;
-import io.ibid.core.sync.peer.Access;
 import io.ibid.core.env.Env;
-import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.env.Timers;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SessionKey;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.context.SyncHost;
+import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameWriter;
@@ -33,15 +33,22 @@ record SendContext(
         OutgoingSetAside setAside,
         SenderStatistics statistics,
         Runnable wake) {
-SyncConfig config() { return host.config(); }
+    SyncConfig config() {
+        return host.config();
+    }
 
-Env env() { return host.env(); }
+    Env env() {
+        return host.env();
+    }
 
-Access access() { return host.access(); }
+    Access access() {
+        return host.access();
+    }
 
-/** Opens a snapshot of the newest durable state, which the caller closes. */
-Published published() { return host.published(); }
-
+    /** Opens a snapshot of the newest durable state, which the caller closes. */
+    Published published() {
+        return host.published();
+    }
 
     /** Whether both our sync scopes and the remote peer's permissions allow it to receive the document. */
     boolean mayShare(DocumentKey document) {

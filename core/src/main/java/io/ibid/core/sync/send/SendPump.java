@@ -1,10 +1,10 @@
 package io.ibid.core.sync.send;
 
-import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
@@ -72,9 +72,10 @@ final class SendPump {
             RemoteSubscriptions subscriptions,
             SendLanes lanes,
             SendUnit unit,
-            RetainedOffers retained, ProgressiveSync progressiveSync) {
-this.context = context;
-this.progressiveSync = progressiveSync;
+            RetainedOffers retained,
+            ProgressiveSync progressiveSync) {
+        this.context = context;
+        this.progressiveSync = progressiveSync;
         this.session = context.session();
         this.subscriptions = subscriptions;
         this.lanes = lanes;
@@ -220,8 +221,8 @@ this.progressiveSync = progressiveSync;
     }
 
     private void advanceLanes(Published snapshot) {
-        long windowMs = Math.max(
-                context.config().batchWindowMs(), session.profile().batchWindowMs());
+        long windowMs =
+                Math.max(context.config().batchWindowMs(), session.profile().batchWindowMs());
         long batchMs = unit.batchDelayMs(windowMs, context.nowMs());
         if (lanes.live().stream().isLazy() && !lanes.hasBackfill()) {
             batchMs = Math.max(batchMs, unit.digestDelayMs(context.nowMs()));
@@ -316,8 +317,7 @@ this.progressiveSync = progressiveSync;
     }
 
     private boolean wouldPassOnProgressiveSync() {
-        return progressiveSync.withholdsFrom(context.remote().storeId(), lanes::covers)
-                && !Ablation.DIRTYCUT.isOn();
+        return progressiveSync.withholdsFrom(context.remote().storeId(), lanes::covers) && !Ablation.DIRTYCUT.isOn();
     }
 
     /** Returns the first of these lanes that is a backfill and has the credit to send its last entries; null if none has. */

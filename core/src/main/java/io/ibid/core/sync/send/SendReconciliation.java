@@ -17,7 +17,6 @@ import io.ibid.core.sync.wire.ReconStep;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -76,13 +76,9 @@ final class SendStream {
         this.isCatchingUp = !context.host().progress(context.remote()).wasCaughtUp();
         this.tagChanges = tagChanges;
         this.buffer = new EntryBuffer(
-                number,
-                context.out(),
-                context.staging(),
-                context.env().memory().of(MemoryUse.SYNC_STAGING));
+                number, context.out(), context.staging(), context.env().memory().of(MemoryUse.SYNC_STAGING));
         this.chunkBytes = Math.min(
-                context.config().chunkBytes(),
-                context.session().profile().frameBytes());
+                context.config().chunkBytes(), context.session().profile().frameBytes());
     }
 
     int number() {

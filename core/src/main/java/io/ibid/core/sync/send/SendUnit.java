@@ -6,7 +6,6 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
-import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -2,7 +2,6 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.RelayThreshold;
-import java.util.Collections;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;

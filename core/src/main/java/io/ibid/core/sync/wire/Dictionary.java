@@ -4,7 +4,6 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

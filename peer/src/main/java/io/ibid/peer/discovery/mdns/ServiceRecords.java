@@ -1,7 +1,7 @@
 package io.ibid.peer.discovery.mdns;
 
-import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
 import static io.ibid.peer.discovery.Discovery.SERVICE_TYPE;
+import static io.ibid.peer.threshold.DiscoveryThreshold.ANNOUNCED_ADDRESSES;
 import static javax.jmdns.impl.constants.DNSRecordClass.CLASS_IN;
 
 import io.ibid.peer.discovery.Discovery;

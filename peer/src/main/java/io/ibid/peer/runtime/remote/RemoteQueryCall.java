@@ -1,6 +1,5 @@
 package io.ibid.peer.runtime.remote;
 
-import java.util.function.LongPredicate;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.remote.RemoteRequest;
@@ -11,11 +10,12 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /** One remote query in flight to several devices. Any thread but the loop's. */
 public final class RemoteQueryCall implements AutoCloseable {
     private final Loop loop;
-private final LongPredicate isTooLarge;
+    private final LongPredicate isTooLarge;
     private final List<PeerKey> devices;
     private final PeerResponse[] responses;
     private final CountDownLatch pending;
@@ -31,7 +31,12 @@ private final LongPredicate isTooLarge;
 
     /** @param isTooLarge whether so many bytes are beyond the limit for all responses together */
     RemoteQueryCall(
-            Loop loop, Sender sender, List<PeerKey> devices, RemoteRequest request, long timeoutMs, LongPredicate isTooLarge) {
+            Loop loop,
+            Sender sender,
+            List<PeerKey> devices,
+            RemoteRequest request,
+            long timeoutMs,
+            LongPredicate isTooLarge) {
         this.loop = loop;
         this.devices = devices;
         this.responses = new PeerResponse[devices.size()];
@@ -51,7 +56,7 @@ private final LongPredicate isTooLarge;
 
     private boolean reserveBytes(long bytes) {
         boolean fits = !isTooLarge.test(reservedBytes + bytes);
-reservedBytes += fits ? bytes : 0;
+        reservedBytes += fits ? bytes : 0;
         return fits;
     }
 

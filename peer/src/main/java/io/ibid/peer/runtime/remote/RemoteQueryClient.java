@@ -1,6 +1,5 @@
 package io.ibid.peer.runtime.remote;
 
-import java.util.function.LongPredicate;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
@@ -31,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -110,7 +110,7 @@ public final class RemoteQueryClient implements SystemCollection {
     /**
      * Sends a statement {@code SYNC CONTEXT (PEERS WHERE condition) SELECT ...}.
      *
-     * @param isTooLarge whether so many bytes are beyond the limit for all responses together 
+     * @param isTooLarge whether so many bytes are beyond the limit for all responses together
      * @throws IbidException for everything that is wrong with the statement
      */
     public RemoteQueryCall send(String text, Value.Struct arguments, boolean strict, LongPredicate isTooLarge) {
