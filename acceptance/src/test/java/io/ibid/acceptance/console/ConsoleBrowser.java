@@ -3,6 +3,7 @@ package io.ibid.acceptance.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.testkit.Programs;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -40,7 +41,7 @@ final class ConsoleBrowser implements AutoCloseable {
     /** Where screenshots and the processes' folders go. */
     static final Path OUTPUT = Path.of("target", "console").toAbsolutePath();
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PATIENCE = Wait.LIMIT;
 
     /** Chromium logs every failed request. Those to the API are the views' business. */
     private static final Pattern FAILED_API_REQUEST =

@@ -13,11 +13,9 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
-@Timeout(120)
 class DevicesHandlerTest {
     private static final String REPORTS = "SELECT device_name, os FROM __small_peer_info";
 

@@ -8,20 +8,20 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.server.TestServer;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 final class HttpEndpointTest {
-    private static final Tuning LIMITS = TestServer.limits(Duration.ofSeconds(5), 4, 8);
+    private static final Tuning LIMITS = TestServer.limits(Wait.LIMIT, 4, 8);
 
     @TempDir
     Path directory;

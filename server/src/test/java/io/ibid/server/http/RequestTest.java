@@ -14,7 +14,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -35,7 +34,7 @@ final class RequestTest {
 
     @BeforeEach
     void open() {
-        server = new TestServer(directory, TestServer.limits(Duration.ofSeconds(5), 4, 8));
+        server = new TestServer(directory, TestServer.limits(Wait.LIMIT, 4, 8));
     }
 
     @AfterEach
