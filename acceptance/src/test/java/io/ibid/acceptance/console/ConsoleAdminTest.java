@@ -8,12 +8,14 @@ import io.ibid.core.value.Json;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @InBrowser
 class ConsoleAdminTest {
     @Test
+    @Tag("long")
     void a_database_is_created_opened_and_dropped_after_typing_its_id(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/databases");
         browser.press("New database");
@@ -63,6 +65,7 @@ class ConsoleAdminTest {
     }
 
     @Test
+    @Tag("long")
     void revoking_the_key_in_use_warns_and_signs_out(ConsoleBrowser browser, Site site) {
         browser.open(site.withNewKey("own", "admin"), "/admin/keys");
 
@@ -74,6 +77,7 @@ class ConsoleAdminTest {
     }
 
     @Test
+    @Tag("long")
     void providers_are_listed_and_a_login_is_revoked(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/providers");
         browser.awaitText("Development logins");
@@ -90,6 +94,7 @@ class ConsoleAdminTest {
     }
 
     @Test
+    @Tag("long")
     void an_index_with_hostile_names_is_created_and_dropped(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/indexes");
         browser.press("New index");
@@ -149,6 +154,7 @@ class ConsoleAdminTest {
     }
 
     @Test
+    @Tag("long")
     void a_downloaded_backup_restores_its_database(ConsoleBrowser browser, Site site, @TempDir Path folder)
             throws Exception {
         browser.open(site, "/admin/backup");
@@ -164,6 +170,7 @@ class ConsoleAdminTest {
     }
 
     @Test
+    @Tag("long")
     void the_audit_log_pages_back_and_shows_statements_as_text(ConsoleBrowser browser, Site shared) {
         Site site = shared.createDatabase("audited");
         String oldest = "EVICT FROM cars WHERE `<script>alert(1)</script>` = 1";
@@ -210,6 +217,7 @@ class ConsoleAdminTest {
     }
 
     @Test
+    @Tag("long")
     void rates_and_percentiles_come_from_the_difference_of_two_scrapes(ConsoleBrowser browser, Site site) {
         browser.open(site, "/none");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Value;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
@@ -56,6 +57,7 @@ class ConsoleBrowsingTest {
     }
 
     @Test
+    @Tag("long")
     void scrolling_slides_a_bounded_window_and_keeps_the_visible_rows_in_place() {
         data.insert("numbers", 0, 1000, i -> "{\"_id\":" + i + "}");
         browser.open(site, "/data/numbers");
@@ -86,6 +88,7 @@ class ConsoleBrowsingTest {
     }
 
     @Test
+    @Tag("long")
     void paging_by_keyset_neither_skips_nor_repeats_values_of_any_type() {
         List<String> ids = List.of(
                 "true",
@@ -129,6 +132,7 @@ class ConsoleBrowsingTest {
     }
 
     @Test
+    @Tag("long")
     void the_keyboard_opens_and_closes_a_document() {
         data.insert("keys", 1, 4, i -> "{\"_id\":" + i + ",\"name\":\"n" + i + "\"}");
         browser.open(site, "/data/keys");
@@ -164,6 +168,7 @@ class ConsoleBrowsingTest {
     }
 
     @Test
+    @Tag("long")
     void rows_stay_while_the_server_is_unreachable_and_then_catch_up() {
         data.insert("offline", 1, 2, i -> "{\"_id\":" + i + "}");
         browser.open(site, "/data/offline");

@@ -2,9 +2,11 @@ package io.ibid.acceptance.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @InBrowser
+@Tag("long")
 class ConsoleClusterTest {
     private static final String STATUS = """
             {"id": "c1", "kafka": {"brokers": "kafka:9092", "error": null}, "objectStore": null, "warnings": ["one broker is one copy"],

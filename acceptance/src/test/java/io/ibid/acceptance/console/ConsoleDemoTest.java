@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,6 +21,7 @@ import org.openqa.selenium.WebElement;
 
 /** A visit to {@code ibid demo}, by the link that it prints. */
 @InBrowser
+@Tag("long")
 class ConsoleDemoTest {
     private static final String HOSTILE_TEXT = "<img src=x onerror=a()>";
 

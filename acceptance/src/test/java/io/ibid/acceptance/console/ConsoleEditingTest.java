@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
@@ -136,6 +137,7 @@ class ConsoleEditingTest {
     }
 
     @Test
+    @Tag("long")
     void an_increment_whose_response_is_lost_counts_once() throws IOException {
         site.execute("INSERT INTO COLLECTION tallies (n COUNTER) DOCUMENTS ({'_id': 1, 'n': 10})");
         try (PrefixProxy proxy = new PrefixProxy(site)) {
@@ -154,6 +156,7 @@ class ConsoleEditingTest {
     }
 
     @Test
+    @Tag("long")
     void typed_text_outlasts_the_back_button_and_any_number_of_escapes() {
         browser.open(site, "/none");
         data.go("/data/drafts");
@@ -177,6 +180,7 @@ class ConsoleEditingTest {
     }
 
     @Test
+    @Tag("long")
     void the_back_button_withdraws_a_question() {
         site.execute("INSERT INTO spared DOCUMENTS ({'_id': 'only'})");
         browser.open(site, "/data/spared");
@@ -191,6 +195,7 @@ class ConsoleEditingTest {
     }
 
     @Test
+    @Tag("long")
     void deleting_asks_first() {
         site.execute(
                 "INSERT INTO old DOCUMENTS ([{'_id': 1}, {'_id': base64_decode('AQID')}, {'_id': '1'}, {'_id': [2]}])");

@@ -6,9 +6,11 @@ import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @InBrowser
+@Tag("long")
 class ConsoleFeedsTest {
     @Test
     void a_feed_is_created_shows_its_failure_gets_another_sink_and_is_deleted(ConsoleBrowser browser, Site site)

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -69,6 +70,7 @@ class ConsoleFilesTest {
     }
 
     @Test
+    @Tag("long")
     void an_import_takes_its_ids_from_a_column() throws IOException {
         browser.open(site.createDatabase("stock"), "/data");
         browser.press("Import a file");

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
@@ -25,7 +26,6 @@ import org.openqa.selenium.interactions.Actions;
 /** The graph and its lists, on a real server with devices that run in this JVM. */
 @InBrowser
 class ConsoleMeshTest {
-    /** A device's name has at most 24 bytes. */
     private static final String HOSTILE_NAME = "<img src=x onerror=a()>\"";
 
     private static int databases;
@@ -146,6 +146,7 @@ class ConsoleMeshTest {
     }
 
     @Test
+    @Tag("long")
     void only_measured_traffic_moves_and_an_offline_device_falls_behind(ConsoleBrowser browser) {
         OpenDatabase till = connect("till");
         browser.open(site, "/mesh");
@@ -180,11 +181,13 @@ class ConsoleMeshTest {
     }
 
     @Test
+    @Tag("long")
     void only_the_demo_has_the_routes_of_the_demo() {
         assertThat(site.send(site.request("api/v5/demo")).statusCode()).isEqualTo(404);
     }
 
     @Test
+    @Tag("long")
     void a_hidden_page_sends_no_request(ConsoleBrowser browser) {
         browser.open(site, "/mesh");
         browser.awaitText("No device has connected yet");
@@ -208,6 +211,7 @@ class ConsoleMeshTest {
     }
 
     @Test
+    @Tag("long")
     void the_page_of_the_server_itself_runs_no_write(ConsoleBrowser browser) {
         site.execute("INSERT INTO spared DOCUMENTS ({'_id': 1})");
         browser.open(site, "/mesh");
@@ -222,6 +226,7 @@ class ConsoleMeshTest {
     }
 
     @Test
+    @Tag("long")
     void a_key_that_reads_only_some_documents_is_told_why_it_sees_no_mesh(ConsoleBrowser browser) {
         Value.Struct created = site.call("POST", "api/v5/keys", """
                 {"name": "shop", "role": "read", "permissions": {"read": {"queriesByCollection": {"cars": ["true"]}}}}""");

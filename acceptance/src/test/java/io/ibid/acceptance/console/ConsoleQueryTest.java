@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
@@ -99,6 +100,7 @@ class ConsoleQueryTest {
     }
 
     @Test
+    @Tag("long")
     void a_draft_outlasts_a_visit_to_another_view_and_a_reload(ConsoleBrowser browser, Site site) {
         browser.open(site, "/query");
         browser.fill("Statement", "SELECT 4711");
@@ -116,6 +118,7 @@ class ConsoleQueryTest {
     }
 
     @Test
+    @Tag("long")
     void marks_an_error_at_its_place(ConsoleBrowser browser, Site site) {
         browser.open(site, viewOf("SELECT '\uD83D\uDE97' FROM FROM cars"));
         browser.press("Show plan");
@@ -131,6 +134,7 @@ class ConsoleQueryTest {
     }
 
     @Test
+    @Tag("long")
     void draws_the_measured_plan_and_creates_the_suggested_index(ConsoleBrowser browser, Site site) {
         String orders = IntStream.range(0, 1_200)
                 .mapToObj(n -> "{\"_id\":" + n + ",\"shop\":" + n % 100 + ",\"total\":" + n % 7 + "}")
@@ -156,6 +160,7 @@ class ConsoleQueryTest {
     }
 
     @Test
+    @Tag("long")
     void a_live_result_follows_the_commits(ConsoleBrowser browser, Site site) {
         browser.open(site, viewOf("SELECT * FROM notes"));
         browser.press("Live");
@@ -168,6 +173,7 @@ class ConsoleQueryTest {
     }
 
     @Test
+    @Tag("long")
     void only_a_confirmed_run_with_a_write_key_deletes(ConsoleBrowser browser, Site site) {
         site.execute("INSERT INTO drafts DOCUMENTS ({'_id': 1})");
         String delete = viewOf("DELETE FROM drafts WHERE _id = 1") + "&live=1";

@@ -7,6 +7,7 @@ import io.ibid.core.value.Json;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
@@ -35,6 +36,7 @@ class ConsoleShellTest {
     }
 
     @Test
+    @Tag("long")
     void a_revoked_key_leads_back_to_signing_in(ConsoleBrowser browser, Site site) {
         browser.open(site.withNewKey("leaving", "read"), NO_VIEW);
 
@@ -46,6 +48,7 @@ class ConsoleShellTest {
     }
 
     @Test
+    @Tag("long")
     void behind_a_proxy_a_link_signs_in_and_live_queries_survive_an_outage(ConsoleBrowser browser, Site site)
             throws IOException {
         try (PrefixProxy proxy = new PrefixProxy(site)) {
@@ -79,6 +82,7 @@ class ConsoleShellTest {
     }
 
     @Test
+    @Tag("long")
     void a_view_that_is_first_opened_during_an_outage_appears_after_it(ConsoleBrowser browser, Site site)
             throws IOException {
         try (PrefixProxy proxy = new PrefixProxy(site)) {
@@ -95,6 +99,7 @@ class ConsoleShellTest {
     }
 
     @Test
+    @Tag("long")
     void more_live_queries_than_connections_all_follow_a_commit(ConsoleBrowser browser, Site site) {
         browser.open(site, NO_VIEW);
         observeCounts(browser, "crowded", 8);
@@ -175,6 +180,7 @@ class ConsoleShellTest {
     }
 
     @Test
+    @Tag("long")
     void the_keyboard_opens_menus_and_dialogs_and_the_focus_returns(ConsoleBrowser browser, Site site) {
         browser.open(site, "/admin/databases");
         browser.awaitText("Available");
@@ -200,6 +206,7 @@ class ConsoleShellTest {
     }
 
     @Test
+    @Tag("long")
     void the_chosen_theme_survives_a_reload(ConsoleBrowser browser, Site site) {
         browser.open(site, NO_VIEW);
         browser.awaitText("There is no such page");
