@@ -113,7 +113,7 @@ public class Service {
         change("UPDATE tasks SET done = :value WHERE _id = :id", id, done);
     }
 
-    /** Only marks it: a task that somebody else ticks off at the same time stays removed. */
+    /** Only marks it: a task that another user ticks off at the same time stays removed. */
     @DeleteMapping("/{id}")
     @ResponseStatus(HttpStatus.NO_CONTENT)
     void remove(@PathVariable String id) {

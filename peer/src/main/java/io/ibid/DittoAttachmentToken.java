@@ -86,7 +86,7 @@ public final class DittoAttachmentToken {
         return DittoULong.of(length);
     }
 
-    /** The texts that were given with the attachment; empty when none were. */
+    /** The strings that were given with the attachment; empty when none were. */
     public DittoCborSerializable.Dictionary getMetadata() {
         return Values.dictionary((Value.Struct) value.get("metadata"));
     }

@@ -10,7 +10,7 @@ import java.util.List;
  * @deprecated register a {@link DittoChangeListenerWithDiff}, which is given the difference
  */
 @Deprecated
-@SuppressWarnings("try") // close declares what the original declares
+@SuppressWarnings("try") // close declares what Ditto declares
 public class DittoDiffer implements AutoCloseable {
     private Differ differ = new Differ();
 

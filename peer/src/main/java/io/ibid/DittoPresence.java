@@ -117,7 +117,7 @@ public final class DittoPresence {
         introduce();
     }
 
-    /** {@link #setPeerMetadata(DittoJsonSerializable.ObjectValue)} of texts, numbers, booleans, lists and maps. */
+    /** {@link #setPeerMetadata(DittoJsonSerializable.ObjectValue)} of strings, numbers, booleans, lists and maps. */
     public void setPeerMetadata(Map<String, ?> object) throws DittoException {
         Objects.requireNonNull(object, "metadata");
         DittoJsonSerializable.ObjectValue converted;

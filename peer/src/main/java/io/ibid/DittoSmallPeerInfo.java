@@ -75,7 +75,7 @@ public final class DittoSmallPeerInfo {
 
     /** Returns the metadata, which persists across launches. Unmodifiable. */
     public Map<String, Object> getMetadata() {
-        @SuppressWarnings({"unchecked", "rawtypes"}) // JSON's null is a value of the map, as the original's API has it
+        @SuppressWarnings({"unchecked", "rawtypes"}) // JSON's null is a value of the map, as Ditto's API has it
         Map<String, Object> map = (Map) metadata.toMap();
         return map;
     }

@@ -32,7 +32,7 @@ class DittoSyncTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        sender = open("supplier");
+        sender = open("sender");
         receiver = open("receiver");
         sender.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));

@@ -52,7 +52,7 @@ fun <T : Any> Publisher<T>.asFlow(): Flow<T> = flow {
 private class ChannelSubscriber<T : Any> : Subscriber<T> {
     val subscription = CompletableDeferred<Subscription>()
 
-    /** Has room for the one value that is requested at a time. */
+    /** Has capacity for the one value that is requested at a time. */
     val values = Channel<T>(1)
 
     override fun onSubscribe(subscription: Subscription) {

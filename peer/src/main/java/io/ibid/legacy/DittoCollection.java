@@ -110,7 +110,7 @@ public final class DittoCollection {
     /**
      * Takes in a copy of a file; a document gets it when the attachment is set as the value of a field. Blocks until the copy is on disk.
      *
-     * @param metadata texts for whoever finds the token
+     * @param metadata strings for whoever finds the token
      */
     public DittoAttachment newAttachment(String path, @Nullable Map<String, String> metadata) {
         return engine.store().newAttachment(path, metadata);

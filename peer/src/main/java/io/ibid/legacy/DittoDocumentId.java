@@ -6,7 +6,7 @@ import io.ibid.peer.sdk.PlainValues;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The id of a document: a text, an integer, a boolean, a list or a map of such. Ids are equal when their content is. */
+/** The id of a document: a string, an integer, a boolean, a list or a map of such. Ids are equal when their content is. */
 public final class DittoDocumentId {
     private final Value value;
 
@@ -47,7 +47,7 @@ public final class DittoDocumentId {
         return value.hashCode();
     }
 
-    /** A text as it is, everything else as JSON. */
+    /** A string as it is, everything else as JSON. */
     @Override
     public String toString() {
         return value instanceof Value.Text(String text) ? text : Json.write(value);

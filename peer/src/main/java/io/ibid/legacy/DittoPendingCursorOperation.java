@@ -64,7 +64,7 @@ public final class DittoPendingCursorOperation {
         return Writes.ids(engine.run(selection.delete(), selection.arguments()));
     }
 
-    /** Forgets them here. They come back while a subscription selects them: cancel that first. Gives their ids. */
+    /** Evicts them here. They come back while a subscription selects them: cancel that first. Gives their ids. */
     public List<DittoDocumentId> evict() {
         return Writes.ids(engine.run(selection.evict(), selection.arguments()));
     }

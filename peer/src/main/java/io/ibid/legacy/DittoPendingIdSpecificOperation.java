@@ -32,7 +32,7 @@ public final class DittoPendingIdSpecificOperation {
         return !engine.run(selection.delete(), selection.arguments()).ids().isEmpty();
     }
 
-    /** Forgets it here; false when there is none. */
+    /** Evicts it here; false when there is none. */
     public boolean evict() {
         return !engine.run(selection.evict(), selection.arguments()).ids().isEmpty();
     }

@@ -63,7 +63,7 @@ public final class DittoWriteTransactionPendingCursorOperation {
         return written(selection.delete(), DittoWriteTransactionResult.Removed::new);
     }
 
-    /** Forgets them here; gives their ids. */
+    /** Evicts them here; gives their ids. */
     public List<DittoDocumentId> evict() {
         return written(selection.evict(), DittoWriteTransactionResult.Evicted::new);
     }

@@ -35,7 +35,7 @@ public final class DittoWriteTransactionPendingIdSpecificOperation {
         return written(selection.delete(), DittoWriteTransactionResult.Removed::new);
     }
 
-    /** Forgets it here; false when there is none. */
+    /** Evicts it here; false when there is none. */
     public boolean evict() {
         return written(selection.evict(), DittoWriteTransactionResult.Evicted::new);
     }

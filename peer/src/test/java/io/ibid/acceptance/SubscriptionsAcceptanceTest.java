@@ -33,7 +33,7 @@ class SubscriptionsAcceptanceTest {
     @BeforeEach
     void open() throws Exception {
         peers = new Peers(directory);
-        sender = peers.open("supplier");
+        sender = peers.open("sender");
         ditto = peers.open("a");
         Peers.connect(sender, ditto);
         sender.sync.start();

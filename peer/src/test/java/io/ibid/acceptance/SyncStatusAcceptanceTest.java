@@ -36,7 +36,7 @@ class SyncStatusAcceptanceTest {
     @BeforeEach
     void open() throws Exception {
         peers = new Peers(directory);
-        sender = peers.open("supplier");
+        sender = peers.open("sender");
         ditto = peers.open("a");
         Peers.connect(sender, ditto);
         sender.sync.start();

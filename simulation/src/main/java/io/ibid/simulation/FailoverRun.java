@@ -146,7 +146,7 @@ public final class FailoverRun {
     }
 
     private void recover() {
-        note("world", "calm", "");
+        note("simulator", "calm", "");
         SimulatedServer chosen = faults.end();
         int before = clients.acknowledgedWrites();
         await("a write is acknowledged", () -> {

@@ -60,7 +60,7 @@ public enum Rule {
     APPLYCLOCK(Promise.REPLICAS),
     NOFENCE(Promise.FAILOVER);
 
-    /** What is promised, with the names of the invariants. */
+    /** What is guaranteed, with the names of the invariants. */
     private enum Promise {
         DOCUMENTS("I1, I13 and the tables of documents"),
         ORDER("I2"),

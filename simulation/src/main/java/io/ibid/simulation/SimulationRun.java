@@ -223,7 +223,7 @@ public final class SimulationRun implements Cluster {
         return run(options.plan(seed), trace);
     }
 
-    /** Runs a run of somebody's own plan. */
+    /** Runs a given plan. */
     static Report run(RunPlan plan) {
         return runTuned(plan, line -> {});
     }
@@ -261,7 +261,7 @@ public final class SimulationRun implements Cluster {
     private Report run() {
         Violation violation = null;
         try {
-            trace.add("world", "begin", plan.population());
+            trace.add("simulator", "begin", plan.population());
             Scenario schedule = plan.schedule();
             if (schedule == null) {
                 beBusy(plan.traffic());
@@ -578,7 +578,7 @@ public final class SimulationRun implements Cluster {
 
     private void calm() {
         busy = false;
-        trace.add("world", "calm", "");
+        trace.add("simulator", "calm", "");
         network.healAll();
         turnover.openScopes(shop != null);
         for (SimulatedPeer peer : peers) {

@@ -113,9 +113,9 @@ public final class SimulationRuns {
             return future.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while worlds ran", e);
+            throw new IllegalStateException("interrupted while simulations ran", e);
         } catch (ExecutionException e) {
-            throw new IllegalStateException("a world broke down", e.getCause());
+            throw new IllegalStateException("a simulation failed", e.getCause());
         }
     }
 }

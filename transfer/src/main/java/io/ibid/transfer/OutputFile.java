@@ -77,7 +77,7 @@ final class OutputFile implements AutoCloseable {
         return UnixFileType.DEVICE.isTypeOf(target);
     }
 
-    /** A folder for temporary files: that of the target, which has room for an export. Null for a pipe or device. */
+    /** A folder for temporary files: that of the target, which has space for an export. Null for a pipe or device. */
     @Nullable
     Path folder() {
         return partial == null ? null : partial.getParent();

@@ -162,7 +162,7 @@ public final class SimulateCommand implements Callable<Integer> {
     }
 
     /**
-     * All seeds of a range, up to the first that breaks a promise.
+     * All seeds of a range, up to the first that violates an invariant.
      *
      * @param seedsPerLine how often a line says how far it is
      */

@@ -87,7 +87,7 @@ public final class ApiClient implements AutoCloseable {
         throw CommandFailure.usage("--url " + url + " is not a URL like http://127.0.0.1:4080");
     }
 
-    /** Encodes a text as one segment of a path. */
+    /** Encodes a string as one segment of a path. */
     public static String segment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }

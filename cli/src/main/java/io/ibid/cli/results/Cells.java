@@ -15,7 +15,7 @@ public final class Cells {
 
     private Cells() {}
 
-    /** A value on one line: a text as it is, everything else as JSON, MISSING as nothing. */
+    /** A value on one line: a string as it is, everything else as JSON, MISSING as nothing. */
     static String text(Value value) {
         return switch (value) {
             case Value.Missing missing -> "";

@@ -42,7 +42,7 @@ final class Grid {
     }
 
     /**
-     * Makes room for these rows, and keeps the room that earlier ones have got.
+     * Makes space for these rows, and keeps the space that earlier ones have got.
      *
      * @param isNumber which columns stand to the right
      */

@@ -7,7 +7,7 @@ import org.jline.reader.LineReaderBuilder;
 import org.jline.reader.UserInterruptException;
 import org.jline.terminal.Terminal;
 
-/** Reads what to run from somebody at a terminal, with editing, history and completion. An error ends nothing. */
+/** Reads what to run from the user at a terminal, with editing, history and completion. An error ends nothing. */
 final class Prompt {
     private static final String FIRST = "ibid> ";
     private static final String NEXT = "  ... ";
@@ -37,7 +37,7 @@ final class Prompt {
         this.reader = builder.build();
     }
 
-    /** Reads and runs until somebody leaves. */
+    /** Reads and runs until the user leaves. */
     void run() throws IOException {
         terminal.handle(Terminal.Signal.INT, signal -> session.interrupt());
         while (!session.isOver()) {

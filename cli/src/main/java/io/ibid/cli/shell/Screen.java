@@ -3,7 +3,7 @@ package io.ibid.cli.shell;
 import io.ibid.cli.results.OutputFormat;
 import java.io.PrintWriter;
 
-/** Where a session shows things: a terminal, or streams that somebody will read later. */
+/** Where a session shows things: a terminal, or streams that are read later. */
 interface Screen {
 
     PrintWriter out();

@@ -111,7 +111,7 @@ final class Session {
         isOver = true;
     }
 
-    /** Whether somebody has asked to leave. */
+    /** Whether the user has asked to leave. */
     boolean isOver() {
         return isOver;
     }

@@ -137,7 +137,7 @@ final class ShellCompleter implements Completer {
         return name.startsWith("`") ? name.substring(1, name.length() - 1).replace("``", "`") : name;
     }
 
-    /** Words as somebody writes them who has begun so: in lower case after a lower-case beginning. */
+    /** Completes in lower case if the user began in lower case. */
     private static List<String> inCaseOf(String word, Collection<String> words) {
         boolean isLower = !word.isEmpty() && word.equals(word.toLowerCase(Locale.ROOT));
         List<String> written = new ArrayList<>(words);

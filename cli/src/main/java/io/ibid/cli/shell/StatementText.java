@@ -4,7 +4,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /**
- * Where statements end in a text that may hold several or none. It only follows strings, quoted names and comments; everything else is
+ * Where statements end in a string that may hold several or none. It only follows strings, quoted names and comments; everything else is
  * for the parser.
  */
 final class StatementText {

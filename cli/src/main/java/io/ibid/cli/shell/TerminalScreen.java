@@ -8,7 +8,7 @@ import org.jline.utils.AttributedStringBuilder;
 import org.jline.utils.AttributedStyle;
 import org.jline.utils.InfoCmp.Capability;
 
-/** A terminal that somebody sits at. */
+/** An interactive terminal. */
 final class TerminalScreen implements Screen {
     private static final int COLUMNS_UNKNOWN = 80;
 

@@ -35,7 +35,7 @@ public final class Console {
         return Boolean.getBoolean("ibid.progress") || detectsTerminal();
     }
 
-    /** Whether somebody sits at a terminal that both stdin and stdout are. */
+    /** Whether the user sits at a terminal that both stdin and stdout are. */
     public static boolean isInteractive() {
         return Boolean.getBoolean("ibid.interactive") || detectsTerminal();
     }

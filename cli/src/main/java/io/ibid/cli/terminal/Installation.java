@@ -23,7 +23,7 @@ public enum Installation {
         return program;
     }
 
-    /** Adapts a text that names the program as {@code ./ibid}. */
+    /** Adapts a string that names the program as {@code ./ibid}. */
     public String adapt(String text) {
         return text.replace(CHECKOUT.program + " ", program + " ");
     }

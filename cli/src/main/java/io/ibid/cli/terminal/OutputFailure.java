@@ -18,7 +18,7 @@ public final class OutputFailure extends RuntimeException {
         this.isUnread = isUnread;
     }
 
-    /** Says it on stderr unless somebody wanted it so; gives the exit code. */
+    /** Says it on stderr unless the user wanted it so; gives the exit code. */
     public int report(PrintWriter err) {
         if (isUnread) {
             return UNREAD;

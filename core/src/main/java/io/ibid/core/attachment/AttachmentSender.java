@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 
 /**
  * Sends one remote peer the chunks and hashes that it requests, at the lowest priority: a piece is queued only when the link's pacing
- * has room for it, so that no document waits long behind attachments. Loop only.
+ * has capacity for it, so that no document waits long behind attachments. Loop only.
  */
 final class AttachmentSender {
     private static final Logger LOG = Logs.of(AttachmentSender.class);

@@ -63,7 +63,7 @@ public final class Attachments implements SideChannel {
         return head != null && head.isWhole() == isWhole && head.isFile();
     }
 
-    /** From now on what nobody needs is forgotten. A server keeps everything: a device that is away may still have the token. */
+    /** From now on what nobody needs is deleted. A server keeps everything: a device that is away may still have the token. */
     public void collect() {
         keepsEverything = false;
         collector.start();

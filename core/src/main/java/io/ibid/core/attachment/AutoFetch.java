@@ -37,7 +37,7 @@ final class AutoFetch {
     private static final long TICK_MS = 1_000;
     private static final long FIRST_RETRY_MS = 10_000;
 
-    /** A content that was found but could not be stored should arrive soon after the disk has room again. */
+    /** A content that was found but could not be stored should arrive soon after the disk has space again. */
     private static final long STORAGE_RETRY_MS = 3_000;
 
     private final Inventory inventory;
@@ -157,7 +157,7 @@ final class AutoFetch {
         keepTicking();
     }
 
-    /** Starts attempts for the sweep's next contents while there is room; whether the sweep is over. */
+    /** Starts attempts for the sweep's next contents while there is space; whether the sweep is over. */
     private boolean advance(Sweep sweep, int ttl) {
         if (sweep.peers().isEmpty() || sweep.hasFailed()) {
             missed();

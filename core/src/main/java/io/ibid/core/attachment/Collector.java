@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Forgets what nobody needs, every ten minutes: contents that for ten minutes no document has referred to and no handle, stream or fetch
- * has held, and parts that for a day nobody has gone on fetching. Looking for them is a worker's affair; whether one is forgotten is
+ * Deletes what nobody needs, every ten minutes: contents that for ten minutes no document has referred to and no handle, stream or fetch
+ * has held, and parts that for a day nobody has gone on fetching. Looking for them is a worker's affair; whether one is deleted is
  * decided on the loop and, as to documents, under the write lock. First its rows go, then its file: a file without rows is deleted at the
  * next start. Loop only.
  */
@@ -140,7 +140,7 @@ final class Collector {
         }
     }
 
-    /** Forgets the content without the usual grace, unless a document refers to it. That waits while it is held or collection is paused. */
+    /** Deletes the content without the usual grace, unless a document refers to it. That waits while it is held or collection is paused. */
     void discard(AttachmentId id) {
         discarded.remove(id);
         BlobTable.Head head = inventory.table.head(id);
@@ -161,7 +161,7 @@ final class Collector {
         }
     }
 
-    /** Whether only a holder keeps the content from being forgotten. */
+    /** Whether only a holder keeps the content from being deleted. */
     boolean isDiscarded(AttachmentId id) {
         return discarded.contains(id) && !isReferenced(id);
     }
@@ -265,7 +265,7 @@ final class Collector {
         }
     }
 
-    /** Whether the content is being forgotten right now. Then the task runs when it is gone. */
+    /** Whether the content is being deleted right now. Then the task runs when it is gone. */
     boolean isLeaving(AttachmentId id, Runnable whenGone) {
         List<Runnable> waiting = leaving.get(id);
         if (waiting == null) {

@@ -199,7 +199,7 @@ final class Fetch {
         sources.liar(peer);
     }
 
-    /** Asks one source for one more thing, while it has room; whether something was asked. */
+    /** Asks one source for one more thing, while it has capacity; whether something was asked. */
     boolean assignOne() {
         PartialDownload open = download;
         return open != null

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 final class IncomingOffers {
     private static final long TICK_MS = 5_000;
 
-    /** A gateway forwards the offers of several devices, and still leaves room for other peers. */
+    /** A gateway forwards the offers of several devices, and still leaves capacity for other peers. */
     private static final int SENDERS_PER_PEER = 8;
 
     private final Fetches fetches;

@@ -100,7 +100,7 @@ final class Source {
         return offered == null || offered.get(chunk);
     }
 
-    /** How many chunks it may be asked for now: none until there is room for a few, so that it is asked less often. */
+    /** How many chunks it may be asked for now: none until there is capacity for a few, so that it is asked less often. */
     int room() {
         int room = window - asked.size() - checking;
         int run = ChannelThreshold.ATTACHMENT_REQUEST_CHUNKS.cap(room);

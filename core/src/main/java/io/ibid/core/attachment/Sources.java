@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who offers what of one content, and who was asked for what. Each chunk is asked of one source, the first that has room for it; only when all are
+ * Who offers what of one content, and who was asked for what. Each chunk is asked of one source, the first that has capacity for it; only when all are
  * in flight, a source that has nothing to do is asked for what a slower one owes longest. Loop only.
  */
 final class Sources {
@@ -132,7 +132,7 @@ final class Sources {
     }
 
     /**
-     * Asks one source for one more thing, while it has room; whether something was asked.
+     * Asks one source for one more thing, while it has capacity; whether something was asked.
      *
      * @param isAwaited whether an application waits for the content, which then never queues behind other fetches
      */

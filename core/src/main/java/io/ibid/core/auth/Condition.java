@@ -68,7 +68,7 @@ final class Condition {
         return query.canonicalText();
     }
 
-    /** The cause of a failure to compile, without a place in a text that the user never wrote. */
+    /** The cause of a failure to compile, without a place in a string that the user never wrote. */
     static String causeOf(IbidException failure) {
         return failure instanceof QueryException query ? query.bareText() : String.valueOf(failure.getMessage());
     }

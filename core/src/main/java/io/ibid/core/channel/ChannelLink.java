@@ -48,7 +48,7 @@ public interface ChannelLink {
 
     /**
      * The most bytes that the next piece of bulk data may have, so that documents do not wait behind it. If it is 0, the handler gets
-     * {@code drained} once there is room.
+     * {@code drained} once there is capacity.
      */
     default int bulkAllowance() {
         return Integer.MAX_VALUE;

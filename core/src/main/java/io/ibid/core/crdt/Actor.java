@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Who made an event: 16 bytes, compared as an unsigned number. A store writes a document under one actor at a time, and takes
- * a new one when it has forgotten events of that actor ({@link Authorship}). Bit 127 (the first bit of the first byte) is set for the
+ * a new one when it has discarded events of that actor ({@link Authorship}). Bit 127 (the first bit of the first byte) is set for the
  * actors of INITIAL documents and clear for everybody else. Immutable.
  */
 public final class Actor implements Comparable<Actor> {
@@ -72,7 +72,7 @@ public final class Actor implements Comparable<Actor> {
         return new Actor(hash.high | Long.MIN_VALUE, hash.low);
     }
 
-    /** The actor that takes over a document of which this one has forgotten events. */
+    /** The actor that takes over a document of which this one has discarded events. */
     public Actor successor() {
         Actor hash = of(Arrays.copyOf(Sha256.digest().digest(bytes()), LENGTH));
         return new Actor(hash.high & Long.MAX_VALUE, hash.low);

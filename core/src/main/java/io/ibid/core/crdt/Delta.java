@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Immutable; the slots must not be changed.
  *
  * @param vv all events of the sender's document
- * @param reap removal events that left no cell behind (DELETE, UNSET of a big map, forgotten removals)
+ * @param reap removal events that left no cell behind (DELETE, UNSET of a big map, purged removals)
  * @param epochs per path of a counter the greatest epoch that a removal has seen there; {@link Dot#ZERO} is left out
  * @param slots whole slots with at least one unknown cell; all slots when complete
  * @param complete the receiver may lack a removal in {@code reap}: a slot that is not here has been removed

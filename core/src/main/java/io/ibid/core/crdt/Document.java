@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Equal version vectors mean equal live cells. Removals that left no cell are remembered in {@link #reap()}; a receiver that
  * may lack one of them gets the complete state, in which absence means removal. So field removals need no lifetime: their cells
- * can be forgotten at any time ({@link #reapTombs}).
+ * can be purged at any time ({@link #reapTombs}).
  *
  * <p>Mutable, confined to whoever uses it. Writes go through {@link Edit}, everything else through {@link #merge}.
  */
@@ -122,7 +122,7 @@ public final class Document {
         return false;
     }
 
-    /** Whether somebody's INSERT is not deleted. */
+    /** Whether an author's INSERT is not deleted. */
     public boolean exists() {
         Slot slot = slots.size() == 0 || slots.key(0).type() != null ? null : slots.slot(0);
         return slot != null && slot.isLive();
@@ -134,7 +134,7 @@ public final class Document {
     }
 
     /**
-     * Whether readers see the document: somebody's INSERT is not deleted, or a field has survived a DELETE by being updated
+     * Whether readers see the document: an author's INSERT is not deleted, or a field has survived a DELETE by being updated
      * concurrently (a husk) and husks are shown.
      */
     public boolean visible(boolean hideHusks) {
@@ -198,7 +198,7 @@ public final class Document {
     }
 
     /**
-     * Forgets field removals: their cells go, their dots go into {@link #reap()}. Safe at any time and without asking anybody; a
+     * Purges field removals: their cells go, their dots go into {@link #reap()}. Safe at any time and without asking anybody; a
      * peer that lacks one of them gets the complete state from now on. Slots with a live cell are left alone.
      *
      * @param beforeMs removals made before this time (milliseconds since 1970, by their dots) go

@@ -51,7 +51,7 @@ public final class DocumentBounds {
         }
     }
 
-    /** Throws if the document has no room for the cells of another event. */
+    /** Throws if the document has no space for the cells of another event. */
     static void requireRoomForDot(Document document, Supplier<String> name) {
         if (StoreThreshold.DOCUMENT_DOTS.isReachedBy(document.arrivals.size())) {
             throw new IbidException(

@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a document's state means to its readers: a pure function of the state, so replicas with equal vectors show the same.
  *
- * @param exists somebody's INSERT is not deleted
+ * @param exists an author's INSERT is not deleted
  * @param root the fields, with all type variants
  */
 public record Reading(boolean exists, Node.Branch root) {

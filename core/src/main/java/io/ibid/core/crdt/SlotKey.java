@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record SlotKey(Path path, @Nullable FieldType type) implements Comparable<SlotKey> {
 
-    /** Live while somebody's INSERT of the document is not deleted. */
+    /** Live while an author's INSERT of the document is not deleted. */
     public static final SlotKey EXIST = new SlotKey(Path.ROOT, null);
 
     public SlotKey {

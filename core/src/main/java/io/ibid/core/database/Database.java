@@ -144,7 +144,8 @@ public final class Database {
         this.routedQueries = new RoutedQueries(
                 remoteQueries,
                 new Tunnels(circuits, presence::graph, revocations::find, env.clock(), env.timers(), env.offload()));
-        // Earlier channels get the room of a paced link first, and a remote query must not wait for a whole attachment.
+        // Earlier channels get the capacity of a paced link first, and a remote query must not wait for a whole
+        // attachment.
         List.of(circuits, attachments, presence, remoteQueries, revocations).forEach(sync::addSideChannel);
         this.settings = new ActiveSettings(parameters, sync, presence, chooser, revocations, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);

@@ -20,7 +20,7 @@ final class EntryTree {
     /**
      * An entry with those before and behind it.
      *
-     * @param place the entry's, here so that a search mostly need not follow the references to entries, keys, values and texts, which
+     * @param place the entry's, here so that a search mostly need not follow the references to entries, keys, values and strings, which
      *     lie all over the memory
      */
     record Node(

@@ -351,7 +351,7 @@ final class ConnectionRule {
         return ChooserSettings.counted(neighbors, profile).size();
     }
 
-    /** One below the hard limit at most, so that a newcomer finds room. */
+    /** One below the hard limit at most, so that a newcomer finds capacity. */
     private long trimDegree(LinkProfile profile) {
         if (ChooserSettings.isBluetooth(profile) && settings.avoidsRedundantBluetooth()) {
             return 0;

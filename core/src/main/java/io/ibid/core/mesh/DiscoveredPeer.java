@@ -128,7 +128,7 @@ final class DiscoveredPeer {
                 : ChooserThreshold.SHORT_BACKOFF_MS.cap(doubledMs);
     }
 
-    /** Forgets the failures, because something has changed that may have caused them. */
+    /** Discards the failures, because something has changed that may have caused them. */
     void resetBackoff(long nowMs) {
         failures = 0;
         lastFailure = null;
@@ -180,7 +180,7 @@ final class DiscoveredPeer {
         return phase instanceof Dialing(long sinceMs) ? sinceMs : Long.MIN_VALUE;
     }
 
-    /** Whether it has recently refused or closed a link that it had no room or no use for. */
+    /** Whether it has recently refused or closed a link that it had no capacity or no use for. */
     boolean hasDeclined(long nowMs) {
         return declinedUntilMs != Long.MIN_VALUE && !ChooserThreshold.DECLINED_MS.observe(nowMs >= declinedUntilMs);
     }
@@ -194,7 +194,7 @@ final class DiscoveredPeer {
         return status;
     }
 
-    /** @param place where the mesh has the peer: CONNECTED, RELAYED, PENDING, or AT_CAPACITY if this peer has no room for it */
+    /** @param place where the mesh has the peer: CONNECTED, RELAYED, PENDING, or AT_CAPACITY if this peer has no capacity for it */
     void publishStatus(State place) {
         State state = self.equals(key) ? State.SELF : place == State.PENDING ? stateOfFailure() : place;
         ConnectionFailure failure = state == State.CONNECTED ? null : lastFailure;

@@ -44,7 +44,7 @@ public interface MeshLinks {
      * How an attempt ended.
      *
      * @param failure null if the link worked, or was closed for a routine reason
-     * @param isDeclined whether the remote peer has no room or no use for the link
+     * @param isDeclined whether the remote peer has no capacity or no use for the link
      * @param retryAfterMs the least delay before the next attempt
      * @param hasBroken whether the link worked until the network ended it
      */

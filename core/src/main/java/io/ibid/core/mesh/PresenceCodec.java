@@ -169,7 +169,7 @@ final class PresenceCodec {
                 in, new PeerRecord(owner, version, description, (flags & HAS_SERVER) != 0, connections, details));
     }
 
-    /** A text that most records have in common, and so share. */
+    /** A string that most records have in common, and so share. */
     private static String commonText(ByteReader in) {
         return text(in, ChannelThreshold.PRESENCE_NAME_BYTES).intern();
     }

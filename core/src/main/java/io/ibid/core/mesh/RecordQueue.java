@@ -11,7 +11,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records that are still to be sent on one link. It holds their owners and looks each record up when the link has room, so a slow or
+ * The records that are still to be sent on one link. It holds their owners and looks each record up when the link has capacity, so a slow or
  * half-open link costs one entry per known peer, however often the records change. Loop only.
  */
 final class RecordQueue {
@@ -33,7 +33,7 @@ final class RecordQueue {
         owners.remove(owner);
     }
 
-    /** Sends as much as the link has room for, and the rest as it drains. */
+    /** Sends as much as the link has capacity for, and the rest as it drains. */
     void flush() {
         if (owners.isEmpty()) {
             return;

@@ -113,7 +113,7 @@ public final class Statement {
     }
 
     /**
-     * What a text would do if it made sense.
+     * What a string would do if it made sense.
      *
      * @throws QueryException {@code query/invalid} when it is no DQL
      */
@@ -364,7 +364,7 @@ public final class Statement {
         return scope;
     }
 
-    /** The error of somebody who may not run this statement, or not here. */
+    /** The error of a caller who may not run this statement, or not here. */
     public QueryException refusal(String message) {
         return QueryException.at(QUERY_UNSUPPORTED, message, text, 0);
     }

@@ -280,7 +280,7 @@ public final class SubscriptionQuery implements RowFilter {
         return criteria;
     }
 
-    /** The only ids that it can select, if its condition lists them as texts; otherwise null. */
+    /** The only ids that it can select, if its condition lists them as strings; otherwise null. */
     public @Nullable List<DocumentId> pinnedIds() {
         for (List<Criterion> alternative : criteria) {
             if (alternative.stream().allMatch(SubscriptionQuery::listsTextIds)) {

@@ -57,7 +57,7 @@ public final class Term {
         return newer.batches().over(below);
     }
 
-    /** Whether {@link #write} may be called, because it has room or will fail. */
+    /** Whether {@link #write} may be called, because it has space or will fail. */
     public boolean acceptsWrite() {
         return end != null || proposals.hasRoom();
     }

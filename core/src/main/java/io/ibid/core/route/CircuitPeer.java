@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The circuits on one link. Each side may have a fixed number open, and further ones wait. Every message waits in its leg until the link has
- * room, and the legs take turns, so a remote peer that does not read makes nothing grow. Loop only.
+ * capacity, and the legs take turns, so a remote peer that does not read makes nothing grow. Loop only.
  */
 final class CircuitPeer implements SideChannel.Handler {
     private final Circuits circuits;

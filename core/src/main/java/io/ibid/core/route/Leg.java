@@ -133,7 +133,7 @@ final class Leg {
     /**
      * The next message for the link; null if there is none now.
      *
-     * @param bulkAllowance the bytes for which the link's pacing has room
+     * @param bulkAllowance the bytes for which the link's pacing has capacity
      */
     @Nullable
     CircuitMessage poll(int bulkAllowance) {

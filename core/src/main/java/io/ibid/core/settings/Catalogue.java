@@ -145,7 +145,7 @@ public final class Catalogue {
             whole("rotating_log_file_max_files_on_disk", 1, 15, AT_ONCE);
 
     static {
-        // Parts of the original that Ibid does not have; programs set these, and they must not fail for it.
+        // Parts of Ditto that Ibid does not have; programs set these, and they must not fail for it.
         added("dql_request_history_log_dump_limit", new Whole(0, Long.MAX_VALUE), Value.of(Long.MAX_VALUE), NONE);
         flag("transports_wifi_aware_background_mode", false, NONE);
         flag("disable_replication_gc_on_evict", false, NONE);

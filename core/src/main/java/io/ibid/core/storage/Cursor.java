@@ -20,7 +20,7 @@ public interface Cursor extends AutoCloseable {
     byte[] value();
 
     /**
-     * Copies the current value to the beginning of an array, or as much of it as there is room for: for those who look at many values and
+     * Copies the current value to the beginning of an array, or as much of it as there is space for: for those who look at many values and
      * keep few.
      *
      * @return how long the value is

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One commit: its number, what it touched, and the store before and after. Images of documents are read from the snapshots when
- * somebody asks. Immutable; holds both snapshots until closed.
+ * a reader asks. Immutable; holds both snapshots until closed.
  */
 public final class Commit implements AutoCloseable {
 

@@ -39,15 +39,15 @@ public enum Ablation {
     SPLITBACKFILL,
     /** What a backfill has brought becomes visible before what the live lane brings with it. */
     SPLITLANE,
-    /** A download that was interrupted continues whatever the sender's filter was meanwhile. */
+    /** A backfill that was interrupted continues whatever the sender's filter was meanwhile. */
     TAGCUT,
-    /** A download that continues forgets what had to come again. */
+    /** A backfill that continues discards what had to come again. */
     NEEDLOST,
-    /** Documents of a download are shown before what the live lane has to bring. */
+    /** Documents of a backfill are shown before what the live lane has to bring. */
     PROGLANE,
-    /** Any download shows documents early, whatever other senders have completed. */
+    /** Any backfill shows documents early, whatever other senders have completed. */
     PROGMULTI,
-    /** Who shows documents of a download early sends units to others all the same. */
+    /** Who shows documents of a backfill early sends units to others all the same. */
     DIRTYCUT,
     /** A unit is applied in two commits. */
     HALFUNIT,
@@ -65,11 +65,11 @@ public enum Ablation {
     NOHELD,
     /** Nothing is sent to a remote peer for being behind, unless it subscribes to it. */
     NOECHO,
-    /** What a remote peer is behind on is forgotten with the link. */
+    /** What a remote peer is behind on is discarded with the link. */
     ECHOMEM,
-    /** Tokens older than a forgotten tombstone stay valid. */
+    /** Tokens older than a discarded tombstone stay valid. */
     OLDTOKEN,
-    /** Tombstones are forgotten before the server has them. */
+    /** Tombstones are discarded before the server has them. */
     NOANCHOR,
     /** The server counts as having a tombstone that was withheld from it. */
     ANCHORACK,

@@ -82,7 +82,7 @@ public enum ChannelThreshold implements Threshold {
     ATTACHMENT_CACHED_TREES(Range.tunable(8, 1, 2)),
     /** The time for which the decision that a peer may have an attachment is reused. */
     ATTACHMENT_ACCESS_CACHE_MS(Range.tunable(100, 0, 5)),
-    /** Chunks that are read from the disk before the link has room for them. */
+    /** Chunks that are read from the disk before the link has capacity for them. */
     ATTACHMENT_READ_AHEAD_CHUNKS(Range.tunable(8, 1, 2)),
     /** Bytes of attachments that may wait on the fastest link. */
     ATTACHMENT_LINK_QUEUE_BYTES(Range.tunable(1 << 20, 16 << 10, 128 << 10)),

@@ -22,7 +22,7 @@ public enum ChooserThreshold implements Threshold {
     SHORT_OUTAGE_FAILURES(Range.limit(12)),
     /** The time for which a link must last to reset the backoff. */
     STABLE_LINK_MS(Range.limit(30_000)),
-    /** The time for which a peer that had no room or no use for a link is dialed only if the link is needed. */
+    /** The time for which a peer that had no capacity or no use for a link is dialed only if the link is needed. */
     DECLINED_MS(Range.limit(600_000)),
     /** The longest path that makes a link redundant. */
     DETOUR_HOPS(Range.limit(8));

@@ -6,7 +6,7 @@ public enum DiagnosisThreshold implements Threshold {
     REJECTION_REPORTED_MS(Range.limit(60_000)),
     /** Rejected incoming connections that are remembered; the oldest is dropped. */
     REJECTIONS(Range.limit(256)),
-    /** Length at which a finding cuts a text that a remote peer may have chosen. */
+    /** Length at which a finding cuts a string that a remote peer may have chosen. */
     QUOTED_CHARS(Range.limit(300)),
     /** Findings that are listed for one cause. */
     FINDINGS_PER_CAUSE(Range.limit(10)),

@@ -6,7 +6,7 @@ public enum RelayThreshold implements Threshold {
     SIGNED_BATCH_VERSIONS(Range.limit(64)),
     /** Signed versions that a server remembers; beyond it the least recently sent one is signed again when it is needed. */
     CACHED_SIGNED_VERSIONS(Range.limit(131_072)),
-    /** Verified batches that a receiver remembers; at this number it forgets them all. */
+    /** Verified batches that a receiver remembers; at this number it discards them all. */
     CACHED_VERIFIED_BATCHES(Range.limit(32_768)),
     /** Invalid signatures in one unit, after which its other signatures are refused without a check. */
     UNIT_INVALID_SIGNATURES(Range.limit(16)),

@@ -85,7 +85,7 @@ public enum SyncThreshold implements Threshold {
     SUBSCRIPTION_TEXT_CHARS(Range.limit(64 << 10)),
     /** The text and the arguments of one subscription, which must fit into a frame beside other messages. */
     SUBSCRIPTION_BYTES(Range.limit(1_000_000)),
-    /** The texts and arguments of all subscriptions of a database, which every session starts by sending. */
+    /** The strings and arguments of all subscriptions of a database, which every session starts by sending. */
     ALL_SUBSCRIPTIONS_BYTES(Range.limit(4 << 20)),
     /** The largest query that resume tokens name in full; they keep a hash of a larger one. */
     QUERY_KEY_BYTES(Range.tunable(1 << 10, 20, 50)),

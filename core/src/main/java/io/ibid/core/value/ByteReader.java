@@ -125,7 +125,7 @@ public final class ByteReader {
         return rawText(count(1));
     }
 
-    /** A text of so many bytes. */
+    /** A string of so many bytes. */
     String rawText(int length) {
         require(length);
         String text = Utf8.decode(buffer, position, length);

@@ -129,7 +129,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Appends an ASCII text, for which the room is reserved; leaves the size as it is and says false when it is none. */
+    /** Appends an ASCII text, for which the space is reserved; leaves the size as it is and says false when it is none. */
     private boolean ascii(String text) {
         byte[] target = buffer;
         int at = size;
@@ -178,7 +178,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** What was written, as a text: it must be valid UTF-8. */
+    /** What was written, as a string: it must be valid UTF-8. */
     String toText() {
         return Utf8.isAscii(buffer, 0, size)
                 ? new String(buffer, 0, size, StandardCharsets.ISO_8859_1)
@@ -204,7 +204,7 @@ public final class ByteWriter {
         return Arrays.copyOf(buffer, size);
     }
 
-    /** Copies what was written into an array, which must have room for it. */
+    /** Copies what was written into an array, which must have space for it. */
     public void copyTo(byte[] target, int offset) {
         System.arraycopy(buffer, 0, target, offset, size);
     }
@@ -215,13 +215,13 @@ public final class ByteWriter {
         size = 0;
     }
 
-    /** Forgets what was written and keeps the room. */
+    /** Discards what was written and keeps the space. */
     public ByteWriter clear() {
         size = 0;
         return this;
     }
 
-    /** Forgets what was written behind the position. */
+    /** Discards what was written behind the position. */
     public ByteWriter truncate(int position) {
         if (position < 0 || position > size) {
             throw new AssertionError("Cannot truncate " + size + " bytes to " + position);
@@ -235,7 +235,7 @@ public final class ByteWriter {
         return buffer;
     }
 
-    /** Makes room of so many bytes at the end, whose content is undefined. */
+    /** Makes space of so many bytes at the end, whose content is undefined. */
     void advance(int length) {
         reserve(length);
         size += length;

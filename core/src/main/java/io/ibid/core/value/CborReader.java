@@ -8,7 +8,7 @@ import java.util.List;
 public final class CborReader {
 
     private static final int INDEFINITE = 31;
-    /** Room made before the first element: counts are claims, and 256 nested claims of the whole input would exhaust the memory. */
+    /** Space made before the first element: counts are claims, and 256 nested claims of the whole input would exhaust the memory. */
     private static final int ROOM_MAX = 64;
 
     private static final double TWO_TO_64 = 0x1p64;

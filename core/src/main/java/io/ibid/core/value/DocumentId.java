@@ -7,7 +7,7 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The identity of a document within its collection: any value without floats, most often a text or a struct. Two ids are the same
+ * The identity of a document within its collection: any value without floats, most often a string or a struct. Two ids are the same
  * when their canonical CBOR is, so the order of a struct's keys does not matter. Sorted as their values are, because stores keep
  * documents in that order.
  */
@@ -17,7 +17,7 @@ public final class DocumentId implements Comparable<DocumentId> {
     public static final int BYTES_MAX =
             (int) QueryThreshold.DOCUMENT_ID_BYTES.range().production();
 
-    /** A text of so many characters is shorter than that, whatever they are. */
+    /** A string of so many characters is shorter than that, whatever they are. */
     private static final int SHORT_TEXT = BYTES_MAX / 4;
 
     private final Value value;
@@ -50,7 +50,7 @@ public final class DocumentId implements Comparable<DocumentId> {
         throw new IbidException(ErrorCode.STORE_DOCUMENT_ID, problem);
     }
 
-    /** Whether it is such an id as nearly all are: a text that is not long. */
+    /** Whether it is such an id as nearly all are: a string that is not long. */
     public static boolean isShortText(Value value) {
         return value instanceof Value.Text(String text) && text.length() <= SHORT_TEXT && Utf8.loneSurrogate(text) < 0;
     }
@@ -68,7 +68,7 @@ public final class DocumentId implements Comparable<DocumentId> {
     public static DocumentId read(ByteReader in, int length) {
         byte[] canonical = in.bytes(length);
         int head = length == 0 ? -1 : canonical[0] & 0xff;
-        // Nearly all ids are texts, and a short one has its length in its first byte.
+        // Nearly all ids are strings, and a short one has its length in its first byte.
         boolean isShortText = length <= 24 && head == (CborWriter.TEXT << 5 | (length - 1)) && length > 0;
         Value value = isShortText ? new Value.Text(Utf8.decode(canonical, 1, length - 1)) : Cbor.decode(canonical);
         return decoded(value, problem(length), canonical);
@@ -189,7 +189,7 @@ public final class DocumentId implements Comparable<DocumentId> {
         return value instanceof Value.Text text ? text.value().hashCode() : value.hashCode();
     }
 
-    /** For messages: a text as it is, any other id as JSON. */
+    /** For messages: a string as it is, any other id as JSON. */
     @Override
     public String toString() {
         return value instanceof Value.Text text ? text.value() : Json.write(value);

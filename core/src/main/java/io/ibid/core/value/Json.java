@@ -49,7 +49,7 @@ public final class Json {
         JsonWriter.append(out, value, 0);
     }
 
-    /** Appends a text as a JSON string, quoted and escaped. */
+    /** Appends a string as a JSON string, quoted and escaped. */
     public static void appendText(StringBuilder out, String text) {
         append(out, Value.of(text));
     }

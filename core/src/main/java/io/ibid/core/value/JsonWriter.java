@@ -8,7 +8,7 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * JSON text in UTF-8. Bytes rather than characters, because that is what leaves the process, and because a document's texts are
+ * JSON text in UTF-8. Bytes rather than characters, because that is what leaves the process, and because a document's strings are
  * bytes already: one that needs no escapes is checked eight bytes at a time and copied.
  */
 final class JsonWriter {
@@ -110,7 +110,7 @@ final class JsonWriter {
         text(out, bytes, 0, bytes.length);
     }
 
-    /** A text in UTF-8, which is checked. */
+    /** A string in UTF-8, which is checked. */
     static void text(ByteWriter out, byte[] bytes, int offset, int length) {
         if (isPlain(bytes, offset, length)) {
             out.u8('"').bytes(bytes, offset, length).u8('"');

@@ -56,7 +56,7 @@ public final class OrderedKey {
         };
     }
 
-    /** The key of a text as nearly all ids are; null unless it is ASCII and needs no escapes. */
+    /** The key of a string as nearly all ids are; null unless it is ASCII and needs no escapes. */
     private static byte @Nullable [] ofAscii(String text) {
         byte[] key = new byte[text.length() + 2];
         key[0] = OrderedKeyWriter.TEXT;

@@ -29,7 +29,7 @@ final class OrderedKeyReader {
         return values;
     }
 
-    /** A key of one value, mostly a text, which has no suffix. */
+    /** A key of one value, mostly a string, which has no suffix. */
     Value single() {
         Value value = top();
         if (kindBits == 0) {
@@ -164,7 +164,7 @@ final class OrderedKeyReader {
         return Utf8.decode(bytes.buffer(), 0, bytes.size());
     }
 
-    /** Whether one of eight bytes is below 2: the end of a text or an escape. */
+    /** Whether one of eight bytes is below 2: the end of a string or an escape. */
     private static boolean hasMark(long bytes) {
         return ((bytes - 0x0202020202020202L) & ~bytes & 0x8080808080808080L) != 0;
     }

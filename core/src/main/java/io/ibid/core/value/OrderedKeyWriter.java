@@ -53,7 +53,7 @@ final class OrderedKeyWriter {
         return kinds.isZero() ? NO_KINDS : kinds.toByteArray();
     }
 
-    /** The body of a text in UTF-8. */
+    /** The body of a string in UTF-8. */
     void utf8(byte[] bytes, int from, int to) {
         out.u8(TEXT);
         for (int i = from; i < to; i++) {

@@ -146,7 +146,7 @@ public final class Shape {
         return leaf;
     }
 
-    /** Returns false if the value in the range is no register. ASCII texts and numbers are not decoded. */
+    /** Returns false if the value in the range is no register. ASCII strings and numbers are not decoded. */
     private static boolean registerToCbor(byte[] bytes, int at, int limit, ByteWriter out) {
         Tag tag = Tag.BY_NUMBER[BinaryLayout.tagByte(bytes, at, limit) & BinaryLayout.TAG_MASK];
         if (tag == Tag.TEXT) {

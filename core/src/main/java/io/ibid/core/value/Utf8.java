@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Strict UTF-8. The JDK's own conversions replace what is malformed by a question mark; here two different inputs must never become
- * the same text, so malformed bytes and lone surrogates are refused. ASCII, which nearly all names and most texts are, never
+ * the same text, so malformed bytes and lone surrogates are refused. ASCII, which nearly all names and most strings are, never
  * leaves the fast path.
  */
 final class Utf8 {
@@ -93,7 +93,7 @@ final class Utf8 {
         return length;
     }
 
-    /** The number of bytes of a text in UTF-8. */
+    /** The number of bytes of a string in UTF-8. */
     static int length(String text) {
         int chars = text.length();
         int length = chars;
@@ -113,7 +113,7 @@ final class Utf8 {
         return length;
     }
 
-    /** Writes a text whose bytes are known to fit; returns the position behind it. */
+    /** Writes a string whose bytes are known to fit; returns the position behind it. */
     static int encode(String text, byte[] target, int offset) {
         int chars = text.length();
         int at = offset;
@@ -187,7 +187,7 @@ final class Utf8 {
         return point;
     }
 
-    /** Compares well-formed bytes with a text by code point, as their byte orders do, without decoding or encoding either. */
+    /** Compares well-formed bytes with a string by code point, as their byte orders do, without decoding or encoding either. */
     static int compare(byte[] bytes, int offset, int length, String text) {
         int chars = text.length();
         int common = Math.min(length, chars);

@@ -105,7 +105,7 @@ public sealed interface Value {
             return new Builder(8);
         }
 
-        /** A builder with room for so many fields. */
+        /** A builder with capacity for so many fields. */
         public static Builder builder(int capacity) {
             return new Builder(capacity);
         }

@@ -207,7 +207,7 @@ public final class View {
         return start;
     }
 
-    /** Whether both are texts, or both numbers. */
+    /** Whether both are strings, or both numbers. */
     public boolean isOfKind(Value other) {
         return switch (tag()) {
             case TEXT -> other instanceof Value.Text;
@@ -264,7 +264,7 @@ public final class View {
         return new BinaryReader(bytes, start + 1);
     }
 
-    /** The range of a text's or binary's content. */
+    /** The range of a string's or binary's content. */
     private long content() {
         long head = BinaryLayout.number(bytes, start + 1, limit);
         int from = BinaryLayout.start(head);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * disk slower. Entries that have found their {@link Home} for good are not needed any more, and their file is written again from its
  * beginning.
  *
- * <p>An append reserves the room of its entry first, so a full disk rejects the entry and leaves the journal intact. A failed write is
+ * <p>An append reserves the space of its entry first, so a full disk rejects the entry and leaves the journal intact. A failed write is
  * repeated by the next call. A failed fsync is never repeated, because the system may have dropped the pages and would report success:
  * the journal {@linkplain #isSuspect is suspect} then, and all calls fail until {@link #clear}.
  *
@@ -99,7 +99,7 @@ public final class Journal implements AutoCloseable {
     /** The file that was written last. Guarded by {@link #writing}. */
     private @Nullable Segment written;
 
-    /** The current file has room for the entries before this position. */
+    /** The current file has space for the entries before this position. */
     private volatile long reserved;
 
     /** Everything before this position is on disk. */
@@ -210,7 +210,7 @@ public final class Journal implements AutoCloseable {
         return DiskThreshold.JOURNAL_BUFFER_BYTES.isExceededBy(waitingBytes);
     }
 
-    /** Makes room for further entries of this size, or throws if the disk has none. */
+    /** Makes space for further entries of this size, or throws if the disk has none. */
     public void reserve(long bytes) throws IOException {
         synchronized (writing) {
             writeGroup();

@@ -71,7 +71,7 @@ final class Segment {
         return filled - used;
     }
 
-    /** Allocates room for so many more bytes. A full file is about to be replaced by the next, so then the disk is only checked. */
+    /** Allocates space for so many more bytes. A full file is about to be replaced by the next, so then the disk is only checked. */
     void reserve(long bytes) throws IOException {
         if (bytes <= room()) {
             return;
@@ -92,7 +92,7 @@ final class Segment {
         return Math.ceilDiv(offset, PAGE_BYTES) * PAGE_BYTES;
     }
 
-    /** Appends blocks; {@code blocks} has room for a page behind them. */
+    /** Appends blocks; {@code blocks} has space for a page behind them. */
     void write(byte[] blocks, int length) throws IOException {
         long end = pageEnd(used + length);
         int whole = Math.toIntExact(end - used);
@@ -111,7 +111,7 @@ final class Segment {
         try {
             fill(Math.min(filled + spareBytes, bytesMax) / PAGE_BYTES * PAGE_BYTES);
         } catch (IOException noRoom) {
-            // Only speed is lost. When there is no room for the next entries either, their own reservation fails.
+            // Only speed is lost. When there is no space for the next entries either, their own reservation fails.
             return;
         }
     }

@@ -2,7 +2,7 @@ package io.ibid.peer.logging;
 
 import static io.ibid.peer.threshold.SdkThreshold.LOG_EXCERPT_CHARS;
 
-/** Shortens a text of any length for a diagnostic message. */
+/** Shortens a string of any length for a diagnostic message. */
 public final class Excerpt {
     private Excerpt() {}
 

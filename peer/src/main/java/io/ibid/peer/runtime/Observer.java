@@ -37,7 +37,7 @@ public final class Observer implements AutoCloseable {
     @FunctionalInterface
     public interface Listener {
         /**
-         * There is a result. It needs no closing: its rows stay as long as somebody keeps them.
+         * There is a result. It needs no closing: its rows stay as long as a caller keeps them.
          *
          * @param next to be called when the next result may come, now or later, on any thread; calling it again has no effect. Until then
          *     nothing more is delivered

@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 
 /**
  * {@code system:system_info}: one row per figure, as it was at the latest sample. A sample scans the database's files, so one is taken
- * when somebody reads the rows and the last one is older than {@code system_info_sample_interval_secs}. Any thread.
+ * when a reader reads the rows and the last one is older than {@code system_info_sample_interval_secs}. Any thread.
  */
 final class SystemInfo implements SystemCollection {
     private static final Logger LOG = Logs.of("io.ibid");

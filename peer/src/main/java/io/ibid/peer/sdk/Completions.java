@@ -49,7 +49,7 @@ final class Completions {
         }
     }
 
-    /** Holder of the lock. Whether somebody has to look soon, because parts wait behind another one and nobody looks yet. */
+    /** Holder of the lock. Whether a caller has to look soon, because parts wait behind another one and nobody looks yet. */
     private boolean watches(boolean isStarting) {
         boolean begins = !isWatched && parts.size() > (isStarting ? 1 : 0);
         isWatched |= begins;

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The records and beans of an application as plain objects, and back. Jackson does it, because applications know its rules and its
- * annotations, and its classes are loaded only when somebody uses this.
+ * annotations, and its classes are loaded only when a caller uses this.
  */
 public final class UserObjects {
 

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
- * Looks at something again and again for those who want to hear of its changes, as long as somebody does: one call of a listener at a time,
+ * Looks at something again and again for those who want to hear of its changes, as long as a caller does: one call of a listener at a time,
  * with the newest state only, on threads of the stages. Thread-safe.
  */
 public final class Watches implements AutoCloseable {

@@ -54,7 +54,7 @@ public final class StatementPool implements AutoCloseable {
      * Runs the task on a thread of the pool and waits for it. A task that has begun is waited for until it ends, as only it knows
      * whether something was written; it is asked to end when the connection breaks.
      *
-     * @throws Refusal 503 when there is no room, 408 when the deadline passes before the task begins
+     * @throws Refusal 503 when there is no capacity, 408 when the deadline passes before the task begins
      * @throws ClientGoneException when the client left
      */
     public Answer run(Function<Interest, Answer> task, Deadline deadline, ClientWatch client)

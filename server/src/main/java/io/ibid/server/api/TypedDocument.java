@@ -31,7 +31,7 @@ final class TypedDocument {
         }
     }
 
-    /** @param names all are texts */
+    /** @param names all are strings */
     static Path path(List<Value> names) {
         return new Path(names.stream().map(name -> ((Value.Text) name).value()).toList());
     }

@@ -132,7 +132,7 @@ final class Delivery {
             reportDrops(outbox);
             boolean isBackfilling = outbox.backfill() != null;
             if (isBackfilling) {
-                storePosition(); // makes room for the next step
+                storePosition(); // makes space for the next step
                 store.backfill(feed);
             }
             FeedSet.Events pending = store.events(feed, delivered);

@@ -59,7 +59,7 @@ final class Fence implements ResponseGuard {
     @Override
     public void check(int status) {
         HostedDatabase database = term.database();
-        // A released database has forgotten its keys.
+        // A released database has discarded its keys.
         boolean isCausedByRelease = (status == 401 || status == 403) && database.isReleased();
         if (status == 503 || isCausedByRelease) {
             if (mayHaveWritten()) {

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The memory that the bodies of all requests may take together: a sixteenth of the heap, as parsing makes a multiple of them. Small
- * bodies count for nothing. Who finds no room waits for a moment and is told to come back then.
+ * bodies count for nothing. Who finds no capacity waits for a moment and is told to come back then.
  */
 public final class BodyBudget {
 
@@ -44,7 +44,7 @@ public final class BodyBudget {
         /**
          * Makes sure that a buffer of this size is paid for.
          *
-         * @throws Refusal 503 when there is no room
+         * @throws Refusal 503 when there is no capacity
          */
         public void cover(int bytes) throws InterruptedException {
             int wanted = HTTP_UNBUDGETED_BODY_BYTES.isExceededBy(bytes) ? bytes / UNIT_BYTES : 0;

@@ -9,7 +9,7 @@ public enum OperationsThreshold implements Threshold {
 
     /** Size at which a file of the audit log becomes the previous one, and replaces that. */
     AUDIT_FILE_BYTES(Range.limit(8 << 20)),
-    /** Length at which a text in the audit log is cut. */
+    /** Length at which a string in the audit log is cut. */
     AUDIT_TEXT_CHARS(Range.limit(1_000)),
     /** Entries of the audit log in one response. */
     AUDIT_PAGE_ENTRIES(Range.limit(10_000)),

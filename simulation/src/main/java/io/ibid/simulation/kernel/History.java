@@ -29,7 +29,7 @@ import java.util.Random;
 /** A few replicas of one document, and what must hold after every step of any of them. */
 final class History {
 
-    /** A delta on its way; it may arrive late, twice, never, or at somebody else's. */
+    /** A delta on its way; it may arrive late, twice, never, or at another peer's. */
     record Packet(Replica sender, BitSet known, Delta delta) {}
 
     final Random random;

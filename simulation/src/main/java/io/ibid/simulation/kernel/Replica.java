@@ -314,7 +314,7 @@ final class Replica {
         }
     }
 
-    /** Takes one delta that was made at some time for somebody; asks its author again if the floor refuses it. */
+    /** Takes one delta that was made at some time for a peer; asks its author again if the floor refuses it. */
     void receive(History.Packet packet) {
         if (!document.applicable(packet.delta())) {
             history.refusals++;

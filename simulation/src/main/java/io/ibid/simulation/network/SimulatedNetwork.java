@@ -367,7 +367,7 @@ public final class SimulatedNetwork {
                 time.after(arrivalUs - time.nowUs(), () -> {
                     end(reason);
                     if (route == null || route.isUp()) {
-                        peer().end("closed by the partner");
+                        peer().end("closed by the remote peer");
                     }
                 });
             }

@@ -112,7 +112,7 @@ public final class ClusterOracle {
         return 0;
     }
 
-    /** Nothing happens any more: everything that was promised for the end must be so. */
+    /** Nothing happens any more: everything that was guaranteed for the end must be so. */
     public void settled(List<String> collections) {
         for (SimulatedPeer peer : peers) {
             if (conditions.absent().contains(peer.number())) {

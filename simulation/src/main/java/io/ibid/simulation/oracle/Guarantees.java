@@ -25,11 +25,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is promised to whom, computed from what the run has done. Of a database it believes only which subscriptions it calls complete.
+ * What is guaranteed to whom, computed from what the run has done. Of a database it believes only which subscriptions it calls complete.
  *
  * <p>Causal order holds for a peer on documents that it has wanted from the beginning, when either everybody else has wanted them from the
  * beginning too, or the peers form a tree in which nobody wants or writes what the peer above does not want. Everywhere else only
- * agreement in the end is promised, between neighbours.
+ * agreement in the end is guaranteed, between neighbours.
  *
  * <p>A collection whose scope was ever restricted is left out of the order. Evictions and restores exempt single peers for a while: see
  * {@link Gaps}. A first backfill may be overtaken by a subscription that is made while it runs: then it counts as the later one.
@@ -60,7 +60,7 @@ public final class Guarantees {
     private final TreeSet<String> ownKinds = new TreeSet<>();
     private final TreeMap<DocumentKey, Boolean> wantedByAll = new TreeMap<>();
 
-    /** Peers that have had their first subscriptions complete by somebody, and those that wished for more before that. */
+    /** Peers that have had their first subscriptions completed by some sender, and those that subscribed to more before that. */
     private final BitSet settled = new BitSet();
 
     private final BitSet hasty = new BitSet();
@@ -76,7 +76,7 @@ public final class Guarantees {
     }
 
     /**
-     * Backfills are shown before they have ended in this run: order is promised only for what a peer tells its users to be complete.
+     * Backfills are shown before they have ended in this run: order is guaranteed only for what a peer tells its users to be complete.
      *
      * @param saysIt whether it says so of a subscription now
      */
@@ -86,7 +86,7 @@ public final class Guarantees {
 
     // ---- what happens
 
-    /** The subscription is complete, and must stay in order even if the peer meets somebody now who has to complete it first. */
+    /** The subscription is complete, and must stay in order even if the peer now meets a sender that has to complete it first. */
     public void completed(int peer, SimulatedQuery query) {
         completed.add(peer + " " + query);
     }
@@ -206,12 +206,12 @@ public final class Guarantees {
         deleted.clear();
     }
 
-    /** Whether peers may have forgotten that the document was deleted. */
+    /** Whether peers may have purged the document's tombstone. */
     boolean isOutlived(DocumentKey key) {
         return outlived.contains(key);
     }
 
-    /** Somebody lets nobody read the document, nor write it. */
+    /** A peer lets nobody read the document, nor write it. */
     public void locked(DocumentKey key) {
         locked.add(key);
     }
@@ -260,7 +260,7 @@ public final class Guarantees {
         return scopes.get(peer);
     }
 
-    // ---- what is promised
+    // ---- what is guaranteed
 
     boolean isServer(int peer) {
         return population.servers().get(peer);

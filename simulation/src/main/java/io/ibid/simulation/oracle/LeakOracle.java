@@ -42,7 +42,7 @@ public final class LeakOracle {
         }
     }
 
-    /** A text that occurs nowhere else. */
+    /** A string that occurs nowhere else. */
     public Value plant() {
         planted++;
         return Value.of("secret-" + planted + ".");

@@ -227,7 +227,7 @@ public final class Oracle {
         latestTickByPeer.merge(peer, tick, HybridClock::max);
     }
 
-    /** Whether somebody deletes the document and somebody else writes it without knowing: some fields survive, and others do not. */
+    /** Whether a peer deletes the document and another peer writes it without knowing: some fields survive, and others do not. */
     private boolean isTorn(DocumentKey key, VersionVector before, boolean deletes) {
         return byDocument.getOrDefault(key, List.of()).stream()
                 .anyMatch(other -> (deletes || other.deleted().contains(key)) && !before.covers(other.dot(key)));
@@ -484,7 +484,7 @@ public final class Oracle {
         transactionByTick.remove(transaction.origin() + " " + transaction.time());
     }
 
-    /** The receiver has, durably, everything that it is promised of what the sender had shown at its commit. */
+    /** The receiver has, durably, everything that it is guaranteed of what the sender had shown at its commit. */
     void has(
             String invariant,
             int receiver,
@@ -577,7 +577,7 @@ public final class Oracle {
     }
 
     /**
-     * Everything that was ever written counts here, and every deletion too, were it forgotten since. Only for runs in which nobody loses power and
+     * Everything that was ever written counts here, and every deletion too, were it purged since. Only for runs in which nobody loses power and
      * nobody is away for longer than servers remember.
      */
     void isTrue(int peer, Published state) {

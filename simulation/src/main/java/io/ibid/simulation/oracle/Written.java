@@ -34,7 +34,7 @@ record Written(
         return dot;
     }
 
-    /** Adds what somebody who sees the transaction must see as well. */
+    /** Adds what a peer who sees the transaction must see as well. */
     void joinTo(TreeMap<DocumentKey, VersionVector> need) {
         past.forEach((key, vector) -> need.merge(key, vector, VersionVector::join));
         dots.forEach((key, dot) -> need.merge(key, VersionVector.of(dot.actor(), dot.hlc()), VersionVector::join));

@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
  * @param dials per peer the numbers of the peers it dials; together they connect everybody
  * @param servers per peer whether it takes everything as a server does
  * @param queries per peer what it subscribes to when the run begins; a server's are what it gets without
- * @param isShrinking whether nobody wants, nor writes, what the peer above it does not want: then everything anybody wants is promised
+ * @param isShrinking whether nobody wants, nor writes, what the peer above it does not want: then everything anybody wants is guaranteed
  */
 public record Population(
         Topology shape,

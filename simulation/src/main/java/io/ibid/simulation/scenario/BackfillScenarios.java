@@ -148,7 +148,7 @@ final class BackfillScenarios {
         stage.run(10_000);
     }
 
-    /** Somebody shows the first half of a backfill, and gets a remote peer who wants the same. */
+    /** A peer shows the first half of a backfill, and gets a remote peer who wants the same. */
     static void passedOnEarly(Stage stage) {
         stage.start(0);
         stage.put(0, "question");

@@ -25,7 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody who greets as a peer does, and then sends what no peer would. One thread. */
+/** A hostile peer: it completes the handshake, and then sends what no honest peer would. One thread. */
 final class HostilePeer implements SimulatedNetwork.Port, Links.Dialler, Link.Handler {
     /** The place that it takes. */
     static final int NUMBER = 2;

@@ -36,7 +36,7 @@ public final class ResetScenarios {
         stage.start(1);
     }
 
-    /** Somebody is away while a small peer makes so many commits that it cannot check his token any more. */
+    /** A peer is away while a small peer makes so many commits that it cannot check its token any more. */
     private static void old(Stage stage) {
         stage.start(1, 2);
         stage.put(1, "x", "y");

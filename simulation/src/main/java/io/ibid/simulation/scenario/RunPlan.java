@@ -95,7 +95,7 @@ public record RunPlan(
                 endsWithBacklog() ? keepingInterruptedTransfers(other) : other);
     }
 
-    /** No progress is promised if a receiver drops what it has staged before the next session can use it. */
+    /** No progress is guaranteed if a receiver drops what it has staged before the next session can use it. */
     private static Tuning keepingInterruptedTransfers(Tuning tuning) {
         Tuning kept = tuning;
         for (SyncThreshold limit : List.of(

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Scenarios {
     /** Past the week for which small peers remember deletions, and within the month of servers. */
     private static final int DAYS = 9;
-    /** Until a peer that was started has forgotten what it may. */
+    /** Until a peer that was started has purged what it may. */
     static final long FORGETTING_MS = 70_000;
     /** Of a crowd, one after the other. */
     private static final int UPDATES = 100;
@@ -85,7 +85,7 @@ public final class Scenarios {
     }
 
     /**
-     * Small peers that come and go for weeks, together and alone, write and delete. All meet the server before it forgets.
+     * Small peers that come and go for weeks, together and alone, write and delete. All meet the server before it purges.
      *
      * @param random what happens when
      */
@@ -106,7 +106,7 @@ public final class Scenarios {
                 }
                 stage.runUpTo(1_000);
             }
-            // Until what may be forgotten is forgotten.
+            // Until what may be purged is purged.
             stage.run(random.nextBoolean() || isMeeting ? 70_000 : random.nextInt(3_000));
             stage.stop(present);
             stage.passDays(1 + random.nextInt(8));
@@ -194,7 +194,7 @@ public final class Scenarios {
                 null);
     }
 
-    /** Somebody was away while a document was deleted, and brings it back to a peer that has forgotten that. Only the server still knows. */
+    /** A peer was away while a document was deleted, and brings it back to a peer that has purged the tombstone. Only the server still knows. */
     private static void zombie(Stage stage, boolean isLinkLost) {
         stage.ignorePurgeRecords();
         stage.start(0, 1, 2);
@@ -223,7 +223,7 @@ public final class Scenarios {
         }
     }
 
-    /** Without a server, somebody comes back who has a document of which the others have forgotten that it was deleted. */
+    /** Without a server, a peer comes back who has a document whose tombstone the others have purged. */
     private static void longAbsence(Stage stage) {
         stage.start(0, 1);
         stage.put(0, "x");
@@ -275,7 +275,7 @@ public final class Scenarios {
         stage.scope(1, SyncScope.ALL_PEERS);
     }
 
-    /** Peer 1 guards a document that somebody writes: it goes neither out nor in. */
+    /** Peer 1 guards a document that a peer writes: it goes neither out nor in. */
     private static void locked(Stage stage, int author, int reader) {
         stage.lock(1, "x");
         stage.start(0, 1, 2);

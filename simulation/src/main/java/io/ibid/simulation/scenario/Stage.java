@@ -217,7 +217,7 @@ public final class Stage {
         oracle.guarantees().completed(number, query);
     }
 
-    /** Somebody who breaks the protocol, in the place of a peer that never comes. */
+    /** A peer who breaks the protocol, in the place of a peer that never comes. */
     HostilePeer liar(int number) {
         return new HostilePeer(cluster.network(), number);
     }
@@ -241,7 +241,7 @@ public final class Stage {
         }
     }
 
-    /** As soon as somebody says such a message, before it arrives. */
+    /** As soon as a peer says such a message, before it arrives. */
     void awaitMessage(String label) {
         long endUs = cluster.time().nowUs() + PATIENCE_MS * 1_000;
         while (!cluster.seen().contains(label) && cluster.time().nowUs() < endUs) {
@@ -249,7 +249,7 @@ public final class Stage {
         }
     }
 
-    /** So long that deletions until now may be forgotten. Nobody should run: nothing happens for longer than it takes to tell. */
+    /** So long that deletions until now may be purged. Nobody should run: nothing happens for longer than it takes to tell. */
     void passDays(int days) {
         oracle.guarantees().outlived();
         run(days * DAY_MS);
@@ -313,7 +313,7 @@ public final class Stage {
         });
     }
 
-    /** Makes so many commits, in a collection that nothing is promised of. */
+    /** Makes so many commits, in a collection that nothing is guaranteed of. */
     void scribble(int number, int commits) {
         Database database = processOf(number).database();
         int[] done = new int[1];

@@ -45,7 +45,7 @@ public final class Workload {
         this.random = random;
     }
 
-    /** Where interests shrink, somebody who wants nothing writes nothing. */
+    /** Where interests shrink, a peer who wants nothing writes nothing. */
     public boolean mayWrite(int peer) {
         return !population.isShrinking()
                 || !oracle.guarantees().subscribed(peer).isEmpty();

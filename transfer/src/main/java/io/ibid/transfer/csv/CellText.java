@@ -7,9 +7,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the text of a cell can stand for. Import and export share these rules, so that a text comes back as it was.
+ * What the text of a cell can stand for. Import and export share these rules, so that a string comes back as it was.
  *
- * <p>An export protects a text in two ways. Quotes keep {@code "7"} from becoming a number. A leading apostrophe is needed where quotes say
+ * <p>An export protects a string in two ways. Quotes keep {@code "7"} from becoming a number. A leading apostrophe is needed where quotes say
  * nothing: spreadsheets run a formula also in quotes, and JSON or {@code 1,200} stands in quotes in any case.
  */
 final class CellText {
@@ -24,7 +24,7 @@ final class CellText {
 
     private CellText() {}
 
-    /** The cell for a text. */
+    /** The cell for a string. */
     static String protect(String text) {
         return needsApostrophe(text) ? "'" + text : text;
     }

@@ -43,7 +43,7 @@ final class ColumnType {
         this.isId = isId;
     }
 
-    /** Quotes mark a text, unless the cell could not do without them. */
+    /** Quotes mark a string, unless the cell could not do without them. */
     private boolean isMarkedAsText(CsvRow.Cell cell) {
         return CellText.isProtected(cell.text())
                 || (cell.isQuoted() && cell.text().indexOf(separator) < 0 && !CellText.mayBeContainer(cell.text()));

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * How a table is written.
  *
  * @param headerLine the line that names the fields, from 1
- * @param quotesEverything whether every cell stands in quotes, so that quotes do not mark a text
+ * @param quotesEverything whether every cell stands in quotes, so that quotes do not mark a string
  */
 record CsvDialect(char separator, long headerLine, boolean quotesEverything) {
     /** Of two that split a sample equally well, the earlier one is taken: it is less likely to be part of a value. */

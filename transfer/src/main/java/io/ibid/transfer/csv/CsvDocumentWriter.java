@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes documents as a table by RFC 4180: {@code _id} first, then the other fields by name. The columns are known only after the last
- * document, so the documents wait as JSON lines in a temporary file. {@link CellText} protects the texts.
+ * document, so the documents wait as JSON lines in a temporary file. {@link CellText} protects the strings.
  */
 public final class CsvDocumentWriter implements DocumentWriter {
     private final Writer out;

@@ -29,7 +29,7 @@ public enum DecimalMark {
                 "-?(?:0|[1-9]\\d*|[1-9]\\d{0,2}(?:" + group + ")+)(?:[" + mark + "]\\d+)?(?:[eE][+-]?\\d+)?");
     }
 
-    /** The number that a text stands for; null when it is none, or an integer that would lose digits. */
+    /** The number that a string stands for; null when it is none, or an integer that would lose digits. */
     @Nullable
     Value parse(String text) {
         boolean mayBeNumber =

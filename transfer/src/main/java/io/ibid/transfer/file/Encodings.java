@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 
-/** Tells the encoding of a text from its first bytes. */
+/** Tells the encoding of a string from its first bytes. */
 final class Encodings {
     static final Charset WESTERN = Charset.forName("windows-1252");
 

@@ -61,7 +61,7 @@ public final class Warnings {
         return shorten(String.join(", ", names), 300);
     }
 
-    /** At most so many characters of a text, with an ellipsis when there are more. */
+    /** At most so many characters of a string, with an ellipsis when there are more. */
     public static String shorten(String text, int characters) {
         return text.codePointCount(0, text.length()) <= characters
                 ? text

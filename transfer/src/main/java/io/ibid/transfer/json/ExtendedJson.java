@@ -60,7 +60,7 @@ final class ExtendedJson {
         }
     }
 
-    /** A float if that keeps every digit, else a text. */
+    /** A float if that keeps every digit, else a string. */
     private static Value decimal(String text) {
         BigDecimal exact = new BigDecimal(text);
         double rounded = exact.doubleValue();

@@ -14,7 +14,7 @@ public final class Jackson {
 
     private Jackson() {}
 
-    /** The names of fields are data: they may be as many and as long as texts. */
+    /** The names of fields are data: they may be as many and as long as strings. */
     public static JsonFactoryBuilder factory(int textLengthMax) {
         return new JsonFactoryBuilder()
                 .disable(JsonFactory.Feature.INTERN_FIELD_NAMES)

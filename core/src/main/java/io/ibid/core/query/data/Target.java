@@ -43,7 +43,7 @@ public interface Target {
     /** Removes the document everywhere; false when there is no such visible document. */
     boolean delete(String collection, DocumentId id);
 
-    /** Forgets the document on this device only; false when there is no such visible document. */
+    /** Evicts the document on this device only; false when there is no such visible document. */
     boolean evict(String collection, DocumentId id);
 
     /**

@@ -36,7 +36,7 @@ public final class Memory {
 
     public void shrink(long bytes) {
         usedBytes -= bytes;
-        if (reservedBytes - usedBytes > 2 * STEP_BYTES) { // a sort that drains makes room for its result
+        if (reservedBytes - usedBytes > 2 * STEP_BYTES) { // a sort that drains makes space for its result
             long spare = reservedBytes - usedBytes - STEP_BYTES;
             limits.release(spare);
             reservedBytes -= spare;

@@ -90,7 +90,7 @@ public final class Scope implements Invocation {
 
     /**
      * The value, if it would fit into the statement's memory with each part standing there by itself. A literal may hold one value twice, and the
-     * next literal that one: it takes no room, but whoever writes or compares it has to go through all of it.
+     * next literal that one: it takes no space, but whoever writes or compares it has to go through all of it.
      */
     Value fitting(Value literal) {
         long bytes = Sizes.of(literal);

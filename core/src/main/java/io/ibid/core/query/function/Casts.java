@@ -76,7 +76,7 @@ public final class Casts {
         };
     }
 
-    /** A text becomes its UTF-8 bytes. */
+    /** A string becomes its UTF-8 bytes. */
     public static Value toBinary(Value value) {
         return switch (value) {
             case Value.Binary binary -> binary;
@@ -86,7 +86,7 @@ public final class Casts {
         };
     }
 
-    /** The number that a text spells in JSON's way, blanks around it allowed; MISSING for any other text. */
+    /** The number that a string spells in JSON's way, blanks around it allowed; MISSING for any other text. */
     private static Value number(Value.Text text) {
         String trimmed = text.value().strip();
         if (trimmed.isEmpty() || !(trimmed.charAt(0) == '-' || Character.isDigit(trimmed.charAt(0)))) {

@@ -51,7 +51,7 @@ final class DurationFunctions {
                 : Value.of(number.doubleValue());
     }
 
-    /** The nanoseconds of a text; null when it is no duration. */
+    /** The nanoseconds of a string; null when it is no duration. */
     private static @Nullable BigDecimal parse(String text) {
         int at = text.startsWith("-") || text.startsWith("+") ? 1 : 0;
         if (at == text.length() || text.length() > 256) {

@@ -18,7 +18,7 @@ public final class LikePattern {
 
     private final int[][] segments;
     private final boolean ignoreCase;
-    /** The segments as plain texts where no {@code _} and no case is involved, which is faster. */
+    /** The segments as plain strings where no {@code _} and no case is involved, which is faster. */
     private final String @Nullable [] plain;
 
     private LikePattern(int[][] segments, boolean ignoreCase, String @Nullable [] plain) {

@@ -19,7 +19,7 @@ record Moment(ZonedDateTime time, boolean text) {
     private static final long EPOCH_MS_MIN = -62_135_596_800_000L;
     private static final long EPOCH_MS_MAX = 253_402_300_799_999L;
 
-    /** The moment of a value, or null: no date, or a text without a zone. */
+    /** The moment of a value, or null: no date, or a string without a zone. */
     static @Nullable Moment of(Value value) {
         return switch (value) {
             case Value.Int(long epochMs) -> ofEpochMs(epochMs);
@@ -62,7 +62,7 @@ record Moment(ZonedDateTime time, boolean text) {
         return offset == null ? null : isoTime(text, at, offset);
     }
 
-    /** Whether a text would be a date if it had a zone. */
+    /** Whether a string would be a date if it had a zone. */
     static boolean lacksZone(Value value) {
         if (!(value instanceof Value.Text(String text))) {
             return false;

@@ -6,7 +6,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
 
-/** The functions that take characters from the ends of a text or put some there. */
+/** The functions that take characters from the ends of a string or put some there. */
 final class PaddingFunctions {
 
     /** So many characters are compared one by one. */

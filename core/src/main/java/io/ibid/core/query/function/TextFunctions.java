@@ -53,7 +53,7 @@ final class TextFunctions {
         Value apply(String text);
     }
 
-    /** What a function of two texts does. */
+    /** What a function of two strings does. */
     interface OfTexts {
         Value apply(String first, String second);
     }

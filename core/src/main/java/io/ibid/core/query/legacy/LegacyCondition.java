@@ -39,7 +39,7 @@ public final class LegacyCondition {
     }
 
     /**
-     * The steps of a path of the older language: a text for each field name, and an integer for each list index. The first is a name.
+     * The steps of a path of the older language: a string for each field name, and an integer for each list index. The first is a name.
      *
      * @throws io.ibid.core.query.syntax.QueryException {@code query/invalid} with the place in the path
      */

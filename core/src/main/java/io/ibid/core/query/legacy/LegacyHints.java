@@ -4,7 +4,7 @@ import io.ibid.core.error.NearestName;
 import java.util.List;
 import java.util.Locale;
 
-/** What somebody who writes DQL, SQL or JavaScript into the older language probably wants. */
+/** What a caller who writes DQL, SQL or JavaScript into the older language probably wants. */
 final class LegacyHints {
     /** The functions, each with two arguments. */
     static final List<String> FUNCTIONS = List.of("contains", "starts_with", "ends_with", "regex");

@@ -8,7 +8,7 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts a text of the older language into tokens. */
+/** Cuts a string of the older language into tokens. */
 final class LegacyLexer {
     private static final List<String> SIGNS =
             List.of("&&", "||", "==", "!=", "<=", ">=", "<", ">", "!", "(", ")", "[", "]", ",", ".", "-");

@@ -4,7 +4,7 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.data.Row;
 import io.ibid.core.value.Value;
 
-/** A whole document as an answer; decoded only when somebody asks for the value. */
+/** A whole document as an answer; decoded only when a caller asks for the value. */
 record DocumentRow(Row document) implements ResultRow {
 
     @Override

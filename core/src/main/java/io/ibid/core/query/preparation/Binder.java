@@ -90,7 +90,7 @@ public final class Binder {
         return bound;
     }
 
-    /** Binds an element of DOCUMENTS, whose keys must be texts. */
+    /** Binds an element of DOCUMENTS, whose keys must be strings. */
     Expression bindDocument(Expression expression) {
         literalKeys = true;
         Expression bound = bindConstant(expression, "DOCUMENTS");

@@ -6,7 +6,7 @@ import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes expressions in one form: every operation in parentheses, every name in backticks, texts in double quotes. What it writes
+ * Writes expressions in one form: every operation in parentheses, every name in backticks, strings in double quotes. What it writes
  * parses to the same tree, so equal text means equal meaning. Plans show conditions so, and subscriptions travel so.
  */
 public final class Printer {

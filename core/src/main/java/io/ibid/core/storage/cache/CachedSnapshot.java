@@ -91,20 +91,20 @@ final class CachedSnapshot implements Snapshot {
         return at < 0 ? null : page.value(at).clone();
     }
 
-    /** To the end of the table, however narrow the scan: a page for each of a million values that somebody looks for would hold nothing. */
+    /** To the end of the table, however narrow the scan: a page for each of a million values that a reader looks for would hold nothing. */
     PageReader reader(byte[] from) {
         byte[] end = Tables.end(from);
         return new PageReader(this, storage.scan(from, end, false), end);
     }
 
-    /** What was read for a scan, kept if there is room. */
+    /** What was read for a scan, kept if there is space. */
     void offer(Page page) {
         if (cache.takesPage()) {
             cache.add(version, page);
         }
     }
 
-    /** Backwards the storage scans itself. So it does when the scan would begin where nothing is known and there is no room for more. */
+    /** Backwards the storage scans itself. So it does when the scan would begin where nothing is known and there is no space for more. */
     @Override
     public Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse) {
         checkOpen();

@@ -13,13 +13,13 @@ import java.util.concurrent.atomic.AtomicReference;
  * keys are remembered to tell. While a write is in flight nobody can know which state a new snapshot shows, so there is no version then.
  *
  * <p>Without locks: the writer takes the state away, changes what it alone may change, and puts the next state there. Readers replace a state by
- * one that knows more; when it is another one meanwhile, their page is forgotten, and whatever they saw of the writer's work with it.
+ * one that knows more; when it is another one meanwhile, their page is discarded, and whatever they saw of the writer's work with it.
  */
 final class PageCache {
     /** The state between two versions. */
     static final long UNSETTLED = -1;
 
-    /** While there is room, one lookup in so many reads the whole page around what it looked for. */
+    /** While there is space, one lookup in so many reads the whole page around what it looked for. */
     private static final int LOOKUPS_PER_PAGE = 4;
 
     /** When the cache is full, one page in so many gets in. Scans more than it holds would else replace all of it for nothing. */
@@ -89,7 +89,7 @@ final class PageCache {
         return ++wishes % (hasRoom() ? LOOKUPS_PER_PAGE : LOOKUPS_PER_PAGE * PAGES_PER_EXCHANGE) == 0;
     }
 
-    /** A cache that has just made room for a page is full. */
+    /** A cache that has just made space for a page is full. */
     private boolean hasRoom() {
         Pages pages = state().pages();
         long bytesMax = bytesMax();
@@ -113,7 +113,7 @@ final class PageCache {
         return QueryThreshold.PAGE_CACHE_BYTES.cap(memory.allowanceBytes());
     }
 
-    /** As many of the pages as there is room for. */
+    /** As many of the pages as there is space for. */
     private Pages within(Pages pages) {
         Pages kept = pages;
         long bytesMax = bytesMax();

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * What applying a change gives: the batch to write or, of a change in parts, the rest, and what the store looks like behind it. Immutable.
  *
  * @param evictions how many entries the table of evicted documents has
- * @param evicts whether documents were forgotten
+ * @param evicts whether documents were evicted
  * @param behindReleasedCopy the documents that lack changes of their retained copy, which was dropped
  * @param touched null: to be read back from the change index
  */

@@ -115,7 +115,7 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * Forgets what nobody needs any more. Makes no commit: no reader sees a difference.
+     * Discards what nobody needs any more. Makes no commit: no reader sees a difference.
      *
      * @param tombstones each with the stub that it leaves
      * @param evictions documents whose eviction every remote peer was told of
@@ -169,7 +169,7 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * The store continues as another one, and so under another actor: somebody knows a history under its id that it does not know itself.
+     * The store continues as another one, and so under another actor: a peer knows a history under its id that it does not know itself.
      * Of this node alone. Makes no commit.
      */
     record Renewal(long hlc, StoreId storeId) implements Change {
@@ -199,7 +199,7 @@ public sealed interface Change extends Proposal {
     /**
      * Merges an event into the document.
      *
-     * @param evicted the document is forgotten first, and the event is all there is of it
+     * @param evicted the document is discarded first, and the event is all there is of it
      * @param stub the document's stub after the event; of this node alone
      * @param edited what is known about the result already; null when the change comes from elsewhere
      */
@@ -216,7 +216,7 @@ public sealed interface Change extends Proposal {
     }
 
     /**
-     * Forgets the document on this node.
+     * Evicts the document on this node.
      *
      * @param stub the stub that the document leaves
      * @param retained the copy to keep until a remote peer has its changes; null for none

@@ -31,7 +31,7 @@ final class Expected {
         this.documentsMax = spill == null ? Long.MAX_VALUE : 2 * spill.keptBytesMax() / documentBytes;
     }
 
-    /** Looks up what is about to be inserted. Ids that are no short texts are left to {@link #take}, as is whatever is wrong with them. */
+    /** Looks up what is about to be inserted. Ids that are no short strings are left to {@link #take}, as is whatever is wrong with them. */
     void look(String collection, List<Value> documents) {
         found.clear();
         int number = image.collection(collection);

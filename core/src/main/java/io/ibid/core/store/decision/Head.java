@@ -184,7 +184,7 @@ public final class Head {
                 .toList());
     }
 
-    // ---- for the deciders of this room
+    // ---- for the deciders of this capacity
 
     Image image() {
         return newest.image();

@@ -22,7 +22,7 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One scan what the store may forget: tombstones whose time is over, evictions that every remote peer was told of, old parts of the
+ * One scan for what the store may purge: tombstones whose time is over, evictions that every remote peer was told of, old parts of the
  * commit chain. It goes in steps, each a change of its own, so that writers come between; call {@link #step} until {@link #isDone}.
  *
  * <p>Why a tombstone may go at all, and what keeps it: docs/internals/storage.md, "Purging". Holder of the write lock.
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 public final class Reaper {
 
     /**
-     * What may be forgotten.
+     * What may be purged.
      *
      * @param tombstoneTtlMs how long a tombstone is kept, counted from the DELETE; negative: for ever
      * @param batchSize how many entries one step handles
@@ -72,7 +72,7 @@ public final class Reaper {
         return nextTombstone == null && nextEviction == null && nextPurgeRecord == null;
     }
 
-    /** How many tombstones it has forgotten so far. */
+    /** How many tombstones it has purged so far. */
     public long reaped() {
         return reaped;
     }

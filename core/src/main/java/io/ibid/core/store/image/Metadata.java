@@ -217,7 +217,7 @@ public final class Metadata {
     /**
      * How many documents of a collection are visible.
      *
-     * @param existing those that somebody inserted and nobody deleted
+     * @param existing those that a peer inserted and nobody deleted
      * @param husks those of which only fields survived a concurrent DELETE
      */
     public record Count(long existing, long husks) {

@@ -3,7 +3,7 @@ package io.ibid.core.store.record;
 /** The first byte of a record: what a reader wants to know before anything else. */
 public final class RecordFlags {
 
-    /** Somebody's INSERT is not deleted. */
+    /** A peer's INSERT is not deleted. */
     public static final int EXISTS = 1;
     /** At least one field is shown. */
     public static final int FIELDS = 2;

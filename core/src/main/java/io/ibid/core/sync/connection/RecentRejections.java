@@ -46,7 +46,7 @@ public final class RecentRejections {
         entries.remove(host(address));
     }
 
-    /** A peer that found no room here is content with a link to another, so this forgets it once it is, or has just been, in the mesh. */
+    /** A peer that found no capacity here is content with a link to another, so this forgets it once it is, or has just been, in the mesh. */
     public void onMeshChanged(Predicate<PeerKey> isInMesh) {
         Predicate<PeerKey> wasInMesh = mesh;
         mesh = isInMesh;

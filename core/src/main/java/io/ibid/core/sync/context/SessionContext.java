@@ -28,7 +28,7 @@ public interface SessionContext {
         return Math.min(config.creditBytes(), profile().creditBytes());
     }
 
-    /** The most bytes that the next piece of a backfill may have. If it is 0, the session wakes the sender once there is room. */
+    /** The most bytes that the next piece of a backfill may have. If it is 0, the session wakes the sender once there is capacity. */
     int bulkAllowance();
 
     /** As {@link #bulkAllowance}, for a large unit of the live lane, which goes first. */

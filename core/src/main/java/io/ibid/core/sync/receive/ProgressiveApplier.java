@@ -68,7 +68,7 @@ final class ProgressiveApplier {
         for (ReceiveLane lane : lanes.backfills()) {
             if (lane.isProgressive()
                     && lane.staging().bytes() >= batchBytesMin
-                    // The token has room for one progressive backfill.
+                    // The token has capacity for one progressive backfill.
                     && queries.keysOf(lane.queries()).containsAll(tokens.partialQueries())
                     && (weakensNoCompleteQuery() || Ablation.PROGMULTI.isOn())) {
                 List<Segment> batch = lane.staging().takeReadUpTo(liveLaneCommit());

@@ -57,7 +57,7 @@ final class QueryReconciliation {
 
     /** Notified once, unless the reconciliation is cancelled or the session ends. */
     interface Listener {
-        /** @param unnamed the unselected copies that WANT had no room for; null for none */
+        /** @param unnamed the unselected copies that WANT had no capacity for; null for none */
         void onFinished(long query, @Nullable UnselectedCopies unnamed);
     }
 

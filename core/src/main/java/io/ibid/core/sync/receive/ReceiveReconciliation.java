@@ -60,7 +60,7 @@ final class ReceiveReconciliation {
     /** The collections whose {@link UnselectedCopies} were named since the latest round started: once for all their queries. */
     private final Set<String> copiesNamed = new TreeSet<>();
 
-    /** By collection: the hash from which the next round names the unselected copies that the last one had no room for. */
+    /** By collection: the hash from which the next round names the unselected copies that the last one had no capacity for. */
     private final Map<String, Long> copiesLeft = new TreeMap<>();
 
     ReceiveReconciliation(ReceiveContext context, LocalSubscriptions queries, SessionKey key) {
@@ -124,7 +124,7 @@ final class ReceiveReconciliation {
                 || queue.stream().anyMatch(blocks);
     }
 
-    /** Whether the last round had no room to name all {@link UnselectedCopies}. */
+    /** Whether the last round had no capacity to name all {@link UnselectedCopies}. */
     boolean hasCopiesLeft() {
         return copiesLeft.keySet().stream()
                 .anyMatch(collection -> !queries.on(collection).isEmpty());
@@ -238,7 +238,7 @@ final class ReceiveReconciliation {
                 fromHash == null ? UnselectedCopies.FIRST_HASH : fromHash);
     }
 
-    /** @param unnamed the unselected copies that the reconciliation had no room for; null for none */
+    /** @param unnamed the unselected copies that the reconciliation had no capacity for; null for none */
     private void onFinished(long id, @Nullable UnselectedCopies unnamed) {
         if (unnamed != null) {
             copiesLeft.put(unnamed.collection(), unnamed.fromHash());

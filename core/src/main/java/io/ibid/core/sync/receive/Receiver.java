@@ -407,7 +407,7 @@ public final class Receiver {
         }
     }
 
-    /** A write to the scratch storage has finished: there is room for more credit, and whatever waited for the write continues. */
+    /** A write to the scratch storage has finished: there is capacity for more credit, and whatever waited for the write continues. */
     private void onFlushed() {
         flowControl.grantCredit();
         unit.commitIfReady();

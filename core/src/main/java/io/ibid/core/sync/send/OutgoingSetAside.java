@@ -260,7 +260,7 @@ final class OutgoingSetAside {
         announceChanges();
     }
 
-    /** Sends the changes of the list in SET_ASIDE, and starts a new session once there is room for unlisted documents. */
+    /** Sends the changes of the list in SET_ASIDE, and starts a new session once there is capacity for unlisted documents. */
     void announceChanges() {
         SetAsideList before = announced;
         SetAsideList now = list();

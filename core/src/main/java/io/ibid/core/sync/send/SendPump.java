@@ -244,7 +244,7 @@ final class SendPump {
             if (lane.advance(snapshot)) {
                 atHead.add(lane);
                 if (lane != lanes.live() && lane != inTurn.getLast()) {
-                    lane.stream().flush(snapshot); // before the next backfill takes all room
+                    lane.stream().flush(snapshot); // before the next backfill takes all capacity
                 }
             } else if (!lane.isBlocked()) {
                 wake();

@@ -26,7 +26,7 @@ final class Pacer {
     private static final int MIN_PIECE_BYTES = 1_440;
 
     /**
-     * The live lane may have so many windows in flight. It then finds room while other data fills the window, and a late response does not
+     * The live lane may have so many windows in flight. It then finds capacity while other data fills the window, and a late response does not
      * leave the link idle. No change can overtake it, so a shorter queue would gain little.
      */
     private static final int LIVE_WINDOWS = 4;
@@ -117,7 +117,7 @@ final class Pacer {
         probeIfDue();
     }
 
-    /** Takes the response to any PING, and returns whether it has made room for bulk data. */
+    /** Takes the response to any PING, and returns whether it has made space for bulk data. */
     boolean onResponse(long payload) {
         Probe probe = probes.peek();
         if (probe == null || probe.payload() != payload) {

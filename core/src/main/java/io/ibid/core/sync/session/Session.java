@@ -381,7 +381,7 @@ public final class Session implements Link.Handler, SessionContext {
             send(new Message.Ping(true, ping.payload()));
         } else if (pacer.onResponse(ping.payload())) {
             sender().wake();
-            // Queued behind the sender's step, so that backfills take the room before attachments do.
+            // Queued behind the sender's step, so that backfills take the capacity before attachments do.
             host.env().timers().after(0, () -> eventIfOpen(sideChannels::drained));
         }
     }

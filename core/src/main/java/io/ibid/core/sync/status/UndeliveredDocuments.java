@@ -52,7 +52,7 @@ final class UndeliveredDocuments implements UndeliveredSource {
             LoginTable.users(now.image()).forEach(user -> userIds.put(user.number(), user.id()));
         }
 
-        /** Returns whether there is room for more. */
+        /** Returns whether there is capacity for more. */
         boolean add(int user, Record record, boolean isCopy) {
             String reason = user == present ? deliveries.refusal(record) : Undelivered.OTHER_USER;
             List<Undelivered> rows = reason == null ? waiting : stuck;

@@ -109,7 +109,7 @@ final class ConnectionCheck {
                 }
             }
             case UNREACHABLE, REJECTED, AT_CAPACITY, OTHER_GROUP -> {
-                // Without a failure, this peer has had no room to try.
+                // Without a failure, this peer has had no capacity to try.
                 ConnectionFailure failure = Objects.requireNonNullElse(status.failure(), NO_ROOM);
                 if (failure.kind() == Kind.ABANDONED) {
                     if (facts.isAlone()) {

@@ -151,7 +151,7 @@ public final class SyncControl {
                 : login.userInEffect();
     }
 
-    /** Forgets the login at a server. Later writes belong to the next user. Does not wait for the write lock, which the caller may hold. */
+    /** Discards the login at a server. Later writes belong to the next user. Does not wait for the write lock, which the caller may hold. */
     public void logOut(ServerAddress server) {
         logins().forget(server);
         synchronized (this) {

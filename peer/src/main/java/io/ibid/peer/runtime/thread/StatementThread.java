@@ -24,7 +24,7 @@ public final class StatementThread extends Thread {
     }
 
     /**
-     * Prepares something made of a text: here as a rule, and when the text nests deeply and this is the thread of somebody else, on one of this
+     * Prepares something made of a string: here as a rule, and when the text nests deeply and this is the thread of another caller, on one of this
      * kind.
      */
     public static <T> T prepare(String text, Supplier<T> preparation) {

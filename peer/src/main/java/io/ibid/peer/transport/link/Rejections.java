@@ -9,7 +9,7 @@ import java.util.SequencedSet;
 public final class Rejections {
     private final SequencedSet<Rejection> known = new LinkedHashSet<>();
 
-    /** Hash codes only, since clients choose the length of the texts. A collision costs one warning. */
+    /** Hash codes only, since clients choose the length of the strings. A collision costs one warning. */
     private record Rejection(int client, int cause) {}
 
     /** Records a rejection, and returns whether it is the first with this cause since the client was last accepted. */
@@ -21,7 +21,7 @@ public final class Rejections {
         return isNew;
     }
 
-    /** Forgets the rejections of a client that was accepted. */
+    /** Discards the rejections of a client that was accepted. */
     public synchronized void reset(String client) {
         known.removeIf(rejection -> rejection.client() == client.hashCode());
     }

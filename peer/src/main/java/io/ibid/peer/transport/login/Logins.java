@@ -176,7 +176,7 @@ public final class Logins {
         return locked(() -> accountAt(server).running > 0);
     }
 
-    /** Forgets the login and the token. A login that is in flight is discarded. */
+    /** Discards the login and the token. A login that is in flight is discarded. */
     public void forget(ServerAddress server) {
         change(() -> {
             logins.remove(server.toString());

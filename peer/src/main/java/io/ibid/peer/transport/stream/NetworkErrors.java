@@ -80,7 +80,7 @@ public final class NetworkErrors {
         }
         String cause = Objects.requireNonNullElse(message, failure.getClass().getSimpleName());
         if (find(failure, SSLException.class) != null) {
-            // The JDK has several texts for a close during the handshake, which all begin like this.
+            // The JDK has several strings for a close during the handshake, which all begin like this.
             return lowerCase.startsWith("remote host ")
                     ? new ConnectionFailure(Kind.ABANDONED, CLOSED_DURING_TLS)
                     : new ConnectionFailure(Kind.OTHER, "TLS failed: " + cause);

@@ -21,7 +21,7 @@ public record ServerAddress(URI uri) {
     /** Under the sync path of a small peer, the WebSocket in which peers authenticate each other by TLS. */
     public static final String PEER_PATH = "/peer";
 
-    /** Whether a text is meant for this class: it names a scheme. */
+    /** Whether a string is meant for this class: it names a scheme. */
     public static boolean isUrl(String text) {
         return text.contains("://");
     }

@@ -40,7 +40,7 @@ public final class Pem {
     }
 
     /**
-     * Reads the certificates of a text in their order, and skips everything else in it.
+     * Reads the certificates of a string in their order, and skips everything else in it.
      *
      * @throws CertificateException if there is none, or one is damaged
      */
