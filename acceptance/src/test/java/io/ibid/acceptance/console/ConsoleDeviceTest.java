@@ -87,7 +87,8 @@ class ConsoleDeviceTest {
         browser.await("the device's name", () -> browser.find("h1").getText().equals(NAME));
         List.of("SELECT * FROM `orders`", "_id.shop == 'north'", HOSTILE, "free")
                 .forEach(browser::awaitText);
-        assertThat(browser.find(".device-degradations").getText()).contains("notes", "<script>alert(2)", "may not");
+        assertThat(browser.find("[aria-label='Documents that do not sync']").getText())
+                .contains("notes", "<script>alert(2)", "may not");
         assertThat(browser.find("[aria-label='Undelivered work']").getText())
                 .contains("notes", "<script>alert(2)", "change, visible", "No permission to write");
         browser.assertAccessible();
