@@ -122,6 +122,21 @@ class SetAsideTest extends DegradationFixture {
     }
 
     @Test
+    void a_refused_change_survives_an_eviction_after_the_server_has_expired() {
+        refuseSecret();
+        server.die(false);
+        lab.run(30_000);
+        assertThat(Lab.process(device).database().sync().tryExpirePeer(server.peerKey())).isTrue();
+        lab.write(device, t -> Lab.evict(t, "cars", "secret"));
+
+        server.guard(Permissions.ALL);
+        lab.start(server, List.of());
+        lab.run(60_000);
+
+        assertThat(Lab.knows(server, "cars", "secret")).isTrue();
+    }
+
+    @Test
     void giving_up_the_refused_document_clears_it() {
         refuseSecret();
         lab.write(device, t -> Lab.giveUpRefused(t, "cars", "secret"));

@@ -313,7 +313,7 @@ public final class SyncEngine {
     /** Expires the remote peers that have had no session for so long. */
     public void expirePeers(long retentionMs) {
         sessions.markPeersSeen();
-        host.peers().expire(retentionMs);
+        host.peers().expire(retentionMs, host.deliveries()::dropReceipt);
         host.deliveries().expire(retentionMs);
     }
 
@@ -327,7 +327,8 @@ public final class SyncEngine {
             return false;
         }
         receivers.onStoreReplaced(peer.storeId());
-        host.peers().expire(peer);
+        host.deliveries().dropReceipt(key);
+ host.peers().expire(peer);
         status.refresh();
         return true;
     }

@@ -241,6 +241,11 @@ public final class Deliveries implements DeliveryStatus {
         return !isExpected(collection) || known.of(collection) == SyncScope.LOCAL_PEER_ONLY;
     }
 
+    /** Must precede the peer's expiry, which drops its refusals: the acknowledgement alone would pass the refused changes. */
+    public void dropReceipt(PeerKey peer) {
+        receipts.remove(peer);
+    }
+
     /** Drops the receipts that are older than this, except those of servers. */
     public void expire(long keptMs) {
         long endMs = clock.wallMs() - keptMs;

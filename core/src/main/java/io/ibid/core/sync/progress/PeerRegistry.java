@@ -229,13 +229,18 @@ public final class PeerRegistry {
 
     // ---- expiry
 
-    /** Drops the progress and resume tokens of peers that have had no session for so long. If one returns, the two reconcile. */
-    public void expire(long retentionMs) {
+    /**
+     * Drops the progress and resume tokens of peers that have had no session for so long. If one returns, the two reconcile.
+     *
+     * @param beforeRemoval gets each such peer
+     */
+    public void expire(long retentionMs, Consumer<PeerKey> beforeRemoval) {
         long nowMs = env.clock().wallMs();
         long cutoffMs = nowMs - retentionMs;
         List<SidePut> puts = new ArrayList<>();
         for (PeerProgress peer : List.copyOf(byKey.values())) {
             if (peer.checkExpired(cutoffMs, nowMs)) {
+ beforeRemoval.accept(peer.key());
                 remove(peer, puts);
             }
         }
