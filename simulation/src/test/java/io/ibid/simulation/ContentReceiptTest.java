@@ -72,6 +72,20 @@ class ContentReceiptTest {
     }
 
     @Test
+    void a_content_can_be_given_up_while_its_evicted_document_waits() {
+        fixture.server.blobs().keepFiles(false);
+        Content photo = startUpload(300_000);
+        fixture.disconnect(till, fixture.server);
+        fixture.lab.write(till, t -> Lab.set(t, PHOTOS, "p", "note", "kept"));
+        fixture.lab.write(till, t -> Lab.evict(t, PHOTOS, "p"));
+        fixture.lab.write(till, t -> t.giveUpContent(PHOTOS, ID, "a", photo.id().toString()));
+        assertThat(undelivered(till)).isEmpty();
+        fixture.connect(till, fixture.server);
+        fixture.runUntil(() -> fixture.synced(till) == Lab.head(till), 20_000);
+        assertThat(Lab.field(fixture.server, PHOTOS, "p", "note")).isEqualTo("kept");
+    }
+
+    @Test
     void giving_up_a_content_keeps_the_documents_changes() {
         fixture.server.blobs().keepFiles(false);
         Content photo = startUpload(300_000);

@@ -220,7 +220,7 @@ final class Retainer {
     /** Gives up some of the document's undelivered contents, but none of those that another user's version refers to. */
     List<SidePut> contentRemovals(DocumentKey key, int user, Predicate<UndeliveredContents.Entry> isMeant) {
         Set<AttachmentId> ofOthers = RetainedDocuments.references(stored.copies(key).stream()
-                .filter(copy -> !givenUp.contains(new GivenUp(key, copy.user())))
+                .filter(copy -> copy.user() != user && !givenUp.contains(new GivenUp(key, copy.user())))
                 .toList());
         if (user != presentUser()) {
             ofOthers.addAll(References.of(image.record(key)));
