@@ -191,7 +191,7 @@ public final class Ditto implements DittoResource {
     /**
      * Sets the human-readable name of this device. Other peers see it after the next start of sync.
      *
-     * @param name truncated to 256 bytes of UTF-8, with a warning
+     * @param name truncated to 254 bytes of UTF-8, with a warning
      * @throws DittoClosedException after {@link #close()}
      */
     public void setDeviceName(String name) {

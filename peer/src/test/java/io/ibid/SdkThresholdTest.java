@@ -386,7 +386,7 @@ class SdkThresholdTest {
                         .doesNotContain("first");
             }
 
-            assertThat(Device.shortened("x".repeat(255) + "é")).isEqualTo("x".repeat(255));
+            assertThat(Device.shortened("x".repeat(253) + "é")).isEqualTo("x".repeat(253));
             assertThat(Device.shortened("till")).isEqualTo("till");
             ditto.getPresence().setPeerMetadata(Map.of("a", "b"));
             ditto.getSmallPeerInfo().setMetadata(Map.of("a", "b"));

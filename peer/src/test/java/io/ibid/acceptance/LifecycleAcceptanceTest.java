@@ -142,13 +142,13 @@ class LifecycleAcceptanceTest extends OneInstance {
     }
 
     @Test
-    void a_device_name_is_cut_to_256_bytes_of_whole_characters() {
-        ditto.setDeviceName("x".repeat(256));
-        assertThat(ditto.getDeviceName()).hasSize(256);
-        ditto.setDeviceName("ö".repeat(129));
-        assertThat(ditto.getDeviceName()).isEqualTo("ö".repeat(128));
-        ditto.setDeviceName("x".repeat(253) + "😀");
-        assertThat(ditto.getDeviceName()).isEqualTo("x".repeat(253));
+    void a_device_name_is_cut_to_254_bytes_of_whole_characters() {
+        ditto.setDeviceName("x".repeat(254));
+        assertThat(ditto.getDeviceName()).hasSize(254);
+        ditto.setDeviceName("ö".repeat(128));
+        assertThat(ditto.getDeviceName()).isEqualTo("ö".repeat(127));
+        ditto.setDeviceName("x".repeat(251) + "😀");
+        assertThat(ditto.getDeviceName()).isEqualTo("x".repeat(251));
     }
 
     @Test

@@ -72,6 +72,15 @@ class PresenceAcceptanceTest {
     }
 
     @Test
+    void the_longest_device_name_reaches_a_remote_peer() throws Exception {
+        till.setDeviceName("x".repeat(300));
+        till.sync.start();
+        kitchen.sync.start();
+
+        assertThat(known(kitchen, till.getDeviceName()).getDeviceName()).hasSize(254);
+    }
+
+    @Test
     @Tag("slow")
     void peers_tell_of_themselves_and_of_those_behind_them() throws Exception {
         Ditto bar = peers.open("bar");

@@ -24,7 +24,7 @@ final class ProcessOptions {
     @Option(
             names = "--device-name",
             paramLabel = "NAME",
-            description = "The name under which other peers see this one; cut at 256 bytes. Default: the host's name.")
+            description = "The name under which other peers see this one; cut at 254 bytes. Default: the host's name.")
     private @Nullable String deviceName;
 
     @Option(

@@ -1,5 +1,6 @@
 package io.ibid.peer.threshold;
 
+import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.threshold.Threshold;
 
 /** Thresholds of the SDK's threads, stages and logs. */
@@ -41,8 +42,8 @@ public enum SdkThreshold implements Threshold {
     /** Time for which a support bundle counts towards {@code support_bundle_request_rate}. */
     SUPPORT_BUNDLE_RATE_WINDOW_MS(Range.limit(600_000)),
 
-    /** Size to which the device's name is shortened, in UTF-8. Peers of all releases accept a name of this size. */
-    DEVICE_NAME_BYTES(Range.limit(256)),
+    /** Size to which the device's name is shortened, in UTF-8. With its length, it fills the 256 bytes that presence allows. */
+    DEVICE_NAME_BYTES(Range.limit(254)),
     /** Size of the peer metadata that the application sets, as JSON. */
     APP_PEER_METADATA_BYTES(Range.limit(4_096)),
     /** Size of the metadata that the application adds to its small peer info, as JSON. */
