@@ -15,6 +15,7 @@ class SmallHeapReadsTest {
     Path directory;
 
     @Test
+    @Tag("long")
     void observers_of_large_documents() throws Exception {
         assertThat(run("observers")).contains("An observer's query failed").doesNotContain("listener failed");
     }

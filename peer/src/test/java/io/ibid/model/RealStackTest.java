@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("slow")
 class RealStackTest {
     static LongStream seeds() {
-        String chosen = System.getProperty("ibid.model.seeds", Boolean.getBoolean("ibid.long") ? "1..10" : "1..2");
+        String chosen = System.getProperty("ibid.model.seeds", Boolean.getBoolean("ibid.long") ? "1..10" : "1");
         String[] ends = chosen.split("\\.\\.", -1);
         return LongStream.rangeClosed(Long.parseLong(ends[0]), Long.parseLong(ends[ends.length - 1]));
     }

@@ -126,7 +126,8 @@ class SetAsideTest extends DegradationFixture {
         refuseSecret();
         server.die(false);
         lab.run(30_000);
-        assertThat(Lab.process(device).database().sync().tryExpirePeer(server.peerKey())).isTrue();
+        assertThat(Lab.process(device).database().sync().tryExpirePeer(server.peerKey()))
+                .isTrue();
         lab.write(device, t -> Lab.evict(t, "cars", "secret"));
 
         server.guard(Permissions.ALL);

@@ -48,7 +48,7 @@ class SimulationRunTest {
     /** {@link SyncThresholdTest} has the storms. */
     @Test
     @Tag("slow")
-    void worlds_with_tiny_thresholds_and_restored_folders_keep_every_promise() {
+    void runs_with_tiny_thresholds_and_restored_folders_keep_every_promise() {
         run(0, 29, RunOptions.USUAL.tiny());
     }
 

@@ -47,6 +47,7 @@ class ShellProcessTest {
 
     /** The rows are 60 MB of JSON, and the whole process has 64 MiB. */
     @Test
+    @Tag("long")
     void a_result_may_be_larger_than_the_memory() throws Exception {
         StringBuilder input = new StringBuilder(".set text \"" + "x".repeat(60_000) + "\"\n");
         for (int i = 0; i < 50; i++) {

@@ -118,6 +118,7 @@ class ExamplesTest {
 
     @Test
     @Tag("long")
+    @Tag("long")
     void a_chat_needs_only_a_key() throws Exception {
         Files.writeString(folder.resolve("friends.pem"), SharedKey.generatePem());
         Example ann = start(commands("chat", true).get(0));
@@ -127,6 +128,7 @@ class ExamplesTest {
     }
 
     @Test
+    @Tag("long")
     void the_logbook_crosses_named_pipes_and_catches_up_after_a_kill() throws Exception {
         Command.of(Programs.require("mkfifo"), "left", "right").in(folder).output();
         Files.writeString(folder.resolve("logbook.key"), SharedKey.generatePem());

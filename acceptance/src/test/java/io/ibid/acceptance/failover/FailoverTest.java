@@ -86,6 +86,7 @@ class FailoverTest {
     }
 
     @Test
+    @Tag("long")
     void nothing_is_lost_repeated_or_stale_when_leaders_and_brokers_are_killed_and_paused()
             throws InterruptedException {
         long download = downloadCatalog();

@@ -24,6 +24,7 @@ class DamageTest {
     private Path folder;
 
     @Test
+    @Tag("long")
     void a_flipped_bit_in_a_table_file_is_named_by_check_and_by_whoever_reads_it_and_the_rest_is_served()
             throws Exception {
         Path data = folder.resolve("data");

@@ -52,6 +52,7 @@ class FaultsTest {
     }
 
     @Test
+    @Tag("long")
     void a_middle_that_stands_still_longer_than_its_remote_peers_wait_goes_on_where_it_was() throws Exception {
         whileAllWrite(chain -> frozen(chain, FROZEN_MS));
     }
@@ -71,6 +72,7 @@ class FaultsTest {
     }
 
     @Test
+    @Tag("long")
     void the_last_writer_wins_and_nothing_is_lost_although_a_clock_jumps_by_days() throws Exception {
         WrongClock clock = new WrongClock(folder);
         whileAllWrite(new Chain(folder, List.of(THINGS, TURNS), clock), chain -> {
@@ -188,6 +190,7 @@ class FaultsTest {
     }
 
     @Test
+    @Tag("long")
     void a_folder_that_is_put_back_from_an_old_copy_gets_again_what_it_once_wrote_and_is_heard() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");

@@ -42,7 +42,7 @@ class FeedKillTest {
     Path folder;
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void both_feeds_have_every_value_of_every_document_in_order() throws Exception {
         run(1);
     }

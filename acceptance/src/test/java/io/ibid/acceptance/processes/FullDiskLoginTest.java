@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A change of user on a real file system that is full, through the public SDK. */
-@Tag("slow")
+@Tag("long")
 class FullDiskLoginTest {
     @TempDir
     private Path folder;

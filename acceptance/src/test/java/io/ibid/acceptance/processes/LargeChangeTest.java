@@ -141,6 +141,7 @@ class LargeChangeTest {
     }
 
     @Test
+    @Tag("long")
     void kill_9_within_a_change_in_parts_leaves_all_of_it_or_nothing() throws Exception {
         Map<String, String> small = Map.of("DITTO_UNIT_BYTES_MAX", "1048576");
         try (Child server = serve(small)) {

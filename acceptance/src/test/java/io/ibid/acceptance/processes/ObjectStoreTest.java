@@ -57,6 +57,7 @@ class ObjectStoreTest {
     }
 
     @Test
+    @Tag("long")
     void a_single_server_joins_with_its_attachment_and_another_server_gets_it_from_s3() throws Exception {
         try (SeaweedFs s3 = SeaweedFs.start(folder);
                 Team team = new Team(folder)) {

@@ -23,6 +23,7 @@ class RegionalServerTest {
     private Path folder;
 
     @Test
+    @Tag("long")
     void a_regional_server_holds_its_part_and_serves_its_devices_without_its_upstream() throws Exception {
         try (Team team = new Team(folder)) {
             Child upstream = team.server("upstream", "--dev-token", "secret");

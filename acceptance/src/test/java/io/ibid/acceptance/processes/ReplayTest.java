@@ -11,17 +11,19 @@ import org.junit.jupiter.api.io.TempDir;
 /** Some orders of iteration are salted anew in each JVM, so a run that is repeated within one proves too little. */
 @Tag("slow")
 class ReplayTest {
+    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 20 : 3;
+
     @TempDir
     private Path folder;
 
     private List<String> traceHashes() throws Exception {
-        Child.Ended ended = Child.run(folder, "simulate", "--seeds", "1..20", "--peers", "3");
+        Child.Ended ended = Child.run(folder, "simulate", "--seeds", "1.." + SEEDS, "--peers", "3");
         assertThat(ended.code()).as(ended.err()).isZero();
         return ended.out().lines().filter(line -> line.contains(", trace ")).toList();
     }
 
     @Test
-    void twenty_seeds_run_alike_in_two_processes() throws Exception {
-        assertThat(traceHashes()).hasSize(20).isEqualTo(traceHashes());
+    void seeds_run_alike_in_two_processes() throws Exception {
+        assertThat(traceHashes()).hasSize(SEEDS).isEqualTo(traceHashes());
     }
 }

@@ -22,6 +22,7 @@ class SubscriptionsTest {
     private Path folder;
 
     @Test
+    @Tag("long")
     void a_running_peer_is_told_what_to_subscribe_to_and_does_not_download_again_what_it_has() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");

@@ -170,6 +170,7 @@ class JoinTest {
     }
 
     @Test
+    @Tag("long")
     void attachmentFilesNeedAnObjectStore() {
         assertThatThrownBy(() -> Join.run(main, cluster.objects(null), cluster))
                 .hasMessageContaining("add --object-store");

@@ -328,7 +328,7 @@ public final class SyncEngine {
         }
         receivers.onStoreReplaced(peer.storeId());
         host.deliveries().dropReceipt(key);
- host.peers().expire(peer);
+        host.peers().expire(peer);
         status.refresh();
         return true;
     }

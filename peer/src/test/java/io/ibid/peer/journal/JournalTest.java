@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class JournalTest {
 
-    private static final int HISTORIES = Boolean.getBoolean("ibid.long") ? 100_000 : 3_000;
+    private static final int HISTORIES = Boolean.getBoolean("ibid.long") ? 100_000 : 1_000;
 
     @TempDir
     private Path directory;

@@ -240,7 +240,7 @@ public final class PeerRegistry {
         List<SidePut> puts = new ArrayList<>();
         for (PeerProgress peer : List.copyOf(byKey.values())) {
             if (peer.checkExpired(cutoffMs, nowMs)) {
- beforeRemoval.accept(peer.key());
+                beforeRemoval.accept(peer.key());
                 remove(peer, puts);
             }
         }
