@@ -259,7 +259,7 @@
         <configuration>
           <forkCount>${ibid.test.jvms}</forkCount>
           <reuseForks>true</reuseForks>
-          <!-- The longest classes are those of processes and worlds; they come first, so that no JVM has to wait for the other one at the end. -->
+          <!-- The longest classes are those of processes and simulations; they come first, so that no JVM has to wait for the other one at the end. -->
           <runOrder>reversealphabetical</runOrder>
           <argLine>-Xmx${ibid.test.heap} -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off ${ibid.test.compilers} -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED ${ibid.unsafe}</argLine>
           <excludedGroups>${ibid.tags.excluded} | alone</excludedGroups>

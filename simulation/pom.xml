@@ -10,12 +10,13 @@
   <name>Ibid simulation</name>
 
   <properties>
-    <!-- Worlds never wait, and fill the time in which the tests of peers and servers do. -->
+    <!-- Simulation runs never wait, and fill the time in which the tests of peers and servers do. -->
     <ibid.test.jvms>1</ibid.test.jvms>
   </properties>
 
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
@@ -115,10 +116,14 @@ class BadInputTest {
                 "00010000" + HexFormat.of().formatHex(noise)); // a frame full of noise
         for (String hex : garbage) {
             try (Socket socket = connect()) {
-                socket.setSoTimeout(8_000);
+                socket.setSoTimeout(Wait.LIMIT_MS);
                 socket.getOutputStream().write(HexFormat.of().parseHex(hex));
                 readToTheEnd(socket);
-                pair.server().awaitLog("127.0.0.1:" + socket.getLocalPort());
+                String address = "127.0.0.1:" + socket.getLocalPort();
+                pair.server().awaitLog(address);
+                assertThat(pair.server().log().lines().filter(line -> line.contains(address)))
+                        .as("the garbage ends the connection, and not the handshake's timeout")
+                        .noneMatch(line -> line.contains("no HELLO within"));
             }
         }
     }

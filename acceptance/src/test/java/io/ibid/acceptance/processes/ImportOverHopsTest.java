@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.processes.Chain.Role;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,7 +34,7 @@ class ImportOverHopsTest {
             CompletableFuture<Child.Ended> importing =
                     CompletableFuture.supplyAsync(() -> importFile(file, chain.endpoint(Role.END)));
             TreeSet<Integer> counts = new TreeSet<>();
-            long deadlineNs = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+            long deadlineNs = System.nanoTime() + Wait.LIMIT.toNanos();
             while (counts.isEmpty() || counts.last() < DOCUMENTS) {
                 assertThat(importing).isNotCompletedExceptionally();
                 assertThat(System.nanoTime() - deadlineNs)

@@ -51,6 +51,7 @@ class StatusTest {
     }
 
     @Test
+    @Tag("alone") // a broken link shows within five seconds
     void an_app_sees_when_the_server_is_gone_and_what_waits_for_it() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");

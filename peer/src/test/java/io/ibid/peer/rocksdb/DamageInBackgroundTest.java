@@ -7,13 +7,13 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,7 +58,7 @@ class DamageInBackgroundTest {
     }
 
     private IbidException writeUntilRefused(RocksStorage storage) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        long deadline = System.nanoTime() + Wait.LIMIT.toNanos();
         int i = FILES;
         while (System.nanoTime() < deadline) {
             try {

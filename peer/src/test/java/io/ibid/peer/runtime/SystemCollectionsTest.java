@@ -13,6 +13,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -142,10 +143,7 @@ class SystemCollectionsTest {
                         {"namespace":"store"}
                         {"namespace":"sync_scopes"}""");
         run("ALTER SYSTEM SET system_info_sample_interval_secs = 1");
-        long deadlineNs = System.nanoTime() + 10_000_000_000L;
-        while (!run(documents).equals("{\"value\":3}")) {
-            assertThat(System.nanoTime()).isLessThan(deadlineNs);
-        }
+        Wait.until(() -> run(documents), "{\"value\":3}"::equals);
     }
 
     @Test

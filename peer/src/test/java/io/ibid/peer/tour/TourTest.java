@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Makes the scan that docs/internals/tour.md describes, and holds each of its stops against the code. */
+/** Makes the write that docs/internals/tour.md describes, and holds each of its stops against the code. */
 @Tag("slow")
 class TourTest {
     private static final Path TOUR = Path.of("..", "docs", "internals", "tour.md");
@@ -70,14 +71,12 @@ class TourTest {
             here.sync().start(List.of("127.0.0.1:0"), List.of());
             there.sync().start(List.of(), here.sync().listening());
             // Let the two greet each other: a unit that goes through says that the session is established.
-            here.execute("INSERT INTO cars DOCUMENTS ({'_id': 'before'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
-                    .close();
+            long before = insert(here, "before");
             assertThat(first.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             Wait.until(() -> arrived.getCount() < 2);
-            awaitQuiet();
+            Wait.until(() -> isAcknowledged(here, before)); // the last stop
             Footprints.clear();
-            here.execute("INSERT INTO cars DOCUMENTS ({'_id': 'blue'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
-                    .close();
+            insert(here, "blue");
             assertThat(arrived.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
             Wait.untilAsserted(this::assertEveryStopWasPassed);
         }
@@ -97,12 +96,18 @@ class TourTest {
         }
     }
 
-    /** Waits until nobody has left a footprint for a while. */
-    private static void awaitQuiet() throws InterruptedException {
-        int before = -1;
-        while (Footprints.all().size() != before) {
-            before = Footprints.all().size();
-            Thread.sleep(300);
+    /** Returns the commit. */
+    private static long insert(OpenDatabase database, String id) {
+        String statement = "INSERT INTO cars DOCUMENTS ({'_id': '" + id + "'})";
+        try (Execution done = database.execute(statement, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+            return done.commitId();
+        }
+    }
+
+    private static boolean isAcknowledged(OpenDatabase database, long commit) {
+        String query = "SELECT _id FROM system:sync_peers WHERE last_commit_acked >= " + commit;
+        try (Execution peers = database.execute(query, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+            return !peers.rest().isEmpty();
         }
     }
 

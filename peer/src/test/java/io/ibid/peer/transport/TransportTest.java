@@ -23,15 +23,19 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.KeyPair;
-import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -260,10 +264,18 @@ class TransportTest {
     @Test
     @Tag("slow")
     void a_frame_that_the_loop_has_not_taken_stops_the_reading_thread() throws Exception {
+        CompletableFuture<Thread> reading = new CompletableFuture<>();
+        Executor watched = task -> {
+            if (Thread.currentThread().getName().startsWith("ibid-read-")) {
+                reading.complete(Thread.currentThread());
+            }
+            loop.execute(task);
+        };
         Recorder accepting = new Recorder();
-        Transport.Listener listener = transport.listen(ANY_PORT, accepting::connected);
-        try (Socket flood =
-                new Socket(InetAddress.getLoopbackAddress(), listener.address().port())) {
+        try (Transport flooded = new Transport(watched, watched, "t", TestKeys.device(), "pk", null);
+                Socket flood = new Socket(
+                        InetAddress.getLoopbackAddress(),
+                        flooded.listen(ANY_PORT, accepting::connected).address().port())) {
             Link link = next(accepting.links);
             CountDownLatch release = new CountDownLatch(1);
             loop.execute(() -> awaitQuietly(release));
@@ -278,14 +290,21 @@ class TransportTest {
                     throw new UncheckedIOException(closed);
                 }
             });
-            Wait.until(() -> link.receivedBytes() >= megabyte.length && writer.getState() == Thread.State.WAITING);
-            writer.join(Duration.ofMillis(500)); // a reader that had not stopped would take the rest
+            Thread reader = reading.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            Wait.until(() -> isParkedAtASemaphore(reader) || !writer.isAlive());
             assertThat(writer.isAlive()).isTrue();
             assertThat(link.receivedBytes()).isLessThan(8L << 20);
             release.countDown();
             writer.join(Wait.LIMIT);
             assertThat(writer.isAlive()).isFalse();
         }
+    }
+
+    private static boolean isParkedAtASemaphore(Thread thread) {
+        List<String> classes = Arrays.stream(thread.getStackTrace())
+                .map(StackTraceElement::getClassName)
+                .toList();
+        return classes.contains(Semaphore.class.getName()) && classes.contains(LockSupport.class.getName());
     }
 
     private static void awaitQuietly(CountDownLatch latch) {

@@ -8,9 +8,9 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.Wait;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,14 +20,13 @@ class DevicesHandlerTest {
     private static final String REPORTS = "SELECT device_name, os FROM __small_peer_info";
 
     @Test
-    void a_forgotten_device_stays_forgotten_after_a_restart_and_syncs_again_when_it_returns(@TempDir Path folder)
-            throws InterruptedException {
+    void a_forgotten_device_stays_forgotten_after_a_restart_and_syncs_again_when_it_returns(@TempDir Path folder) {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
             String path = "/api/v5/mesh/" + device.peerKey();
             device.mesh().introduce(Device.described("till", "{}"));
             try (RealServer server = new RealServer(folder)) {
                 device.sync().start(List.of(), server.database.sync().listening());
-                await(() -> server.execute(REPORTS).body().contains("till"));
+                Wait.until(() -> server.execute(REPORTS).body().contains("till"));
                 assertThat(server.call("DELETE", path, null).statusCode()).isEqualTo(409);
                 assertThat(server.call("DELETE", "/api/v5/mesh/" + server.database.peerKey(), null)
                                 .statusCode())
@@ -36,7 +35,7 @@ class DevicesHandlerTest {
                         .contains("invalid peer key");
 
                 device.sync().stop();
-                await(() -> server.call("DELETE", path, null).statusCode() == 200);
+                Wait.until(() -> server.call("DELETE", path, null).statusCode() == 200);
             }
             device.execute("INSERT INTO cars DOCUMENTS ({'_id': 'late'})", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
                     .close();
@@ -47,15 +46,9 @@ class DevicesHandlerTest {
                 assertThat(server.execute(REPORTS).body()).doesNotContain("till");
 
                 device.sync().start(List.of(), server.database.sync().listening());
-                await(() -> server.execute("SELECT * FROM cars").body().contains("late"));
-                await(() -> server.execute(REPORTS).body().contains("till"));
+                Wait.until(() -> server.execute("SELECT * FROM cars").body().contains("late"));
+                Wait.until(() -> server.execute(REPORTS).body().contains("till"));
             }
-        }
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.ibid.simulation.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.DeltaCodec;
@@ -19,6 +18,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.testkit.ProcessorTime;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Objects;
@@ -81,7 +81,7 @@ class EditTest {
         int fields = 30_000;
         insertMap(fields);
         Edit edit = edit();
-        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> {
+        ProcessorTime.atMost(Duration.ofSeconds(20), () -> {
             for (int i = 0; i < fields; i++) {
                 assertThat(edit.unset(Path.of("m", "f" + i), null)).isTrue();
             }

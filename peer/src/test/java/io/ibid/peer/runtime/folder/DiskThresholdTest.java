@@ -19,6 +19,7 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.BackupWriter;
 import io.ibid.peer.runtime.backup.Manifest;
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -190,18 +191,29 @@ class DiskThresholdTest {
     }
 
     /** The data is dead while a snapshot still sees it; no write follows the snapshot's end. */
-    private void deadDataIsReclaimedByTheTimerOnceWritesPause() throws Exception {
+    private void deadDataIsReclaimedByTheTimerOnceWritesPause() {
         Path directory = temporary.resolve("timer");
         try (Tuning.Scope scope = smallest().install();
                 Storage storage = new RocksStorage(directory, Profile.SMALL)) {
-            put(storage, 0, 400, 5_000);
+            awaitReclaimAfter(() -> put(storage, 0, 400, 5_000));
             try (Snapshot held = storage.snapshot()) {
-                put(storage, 40, 400, 1);
-                Thread.sleep(300);
+                awaitReclaimAfter(() -> put(storage, 40, 400, 1));
                 assertThat(held.get(key(399))).hasSize(5_000);
             }
             Folders.awaitAtMost(directory, 500_000);
         }
+    }
+
+    /** Returns when the timer that the write sets has run out, and its thread is idle again. */
+    private void awaitReclaimAfter(Runnable write) {
+        ThresholdCoverage since = new ThresholdCoverage();
+        try (Tuning.Scope scope = smallest().recordingTo(since).install()) {
+            write.run();
+            Wait.until(() -> since.wasCrossed(DiskThreshold.RECLAIM_DELAY_MS));
+        }
+        Wait.until(() -> Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .noneMatch(frame -> frame.getClassName().endsWith(".Reclaimer")));
     }
 
     private void deadDataIsReclaimedAtClose() {

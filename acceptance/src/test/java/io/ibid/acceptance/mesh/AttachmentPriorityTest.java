@@ -1,10 +1,11 @@
-package io.ibid.peer.runtime;
+package io.ibid.acceptance.mesh;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.FetchTask;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Documents and a large content on one link. */
 @Tag("slow")
+@Tag("alone")
 class AttachmentPriorityTest {
     private static final long VIDEO_BYTES = (Boolean.getBoolean("ibid.long") ? 400L : 150L) << 20;
 
