@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Generated conditions over generated documents select what they mean, with and without an index. */
 @Tag("slow")
 class ConditionPropertyTest {
-    private static final int WORLDS = Boolean.getBoolean("ibid.long") ? 200 : 4;
+    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 200 : 4;
     private static final int DOCUMENTS = 60;
     private static final int CONDITIONS = 150;
 
@@ -27,29 +27,29 @@ class ConditionPropertyTest {
     void a_generated_condition_selects_the_documents_for_which_it_holds() {
         int selected = 0;
         try (Ditto ditto = Opened.open(directory)) {
-            for (int world = 0; world < WORLDS; world++) {
-                DittoCollection collection = ditto.store.collection("world" + world);
+            for (int round = 0; round < ROUNDS; round++) {
+                DittoCollection collection = ditto.store.collection("round" + round);
                 Map<Long, Map<String, @Nullable Object>> documents = new LinkedHashMap<>();
-                GeneratedConditions generated = new GeneratedConditions(world);
+                GeneratedConditions generated = new GeneratedConditions(round);
                 for (int id = 0; id < DOCUMENTS; id++) {
                     Map<String, @Nullable Object> document = generated.document(id);
                     documents.put((long) id, document);
                     collection.upsert(document);
                 }
-                if (world % 2 == 1) {
+                if (round % 2 == 1) {
                     ditto.store
-                            .execute("CREATE INDEX a ON world" + world + " (a)")
+                            .execute("CREATE INDEX a ON round" + round + " (a)")
                             .close();
                     ditto.store
-                            .execute("CREATE INDEX cd ON world" + world + " (c.d, b)")
+                            .execute("CREATE INDEX cd ON round" + round + " (c.d, b)")
                             .close();
                 }
                 for (int i = 0; i < CONDITIONS; i++) {
-                    selected += compare(collection, documents, new GeneratedConditions(world * 1000L + i));
+                    selected += compare(collection, documents, new GeneratedConditions(round * 1000L + i));
                 }
             }
         }
-        assertThat(selected).isGreaterThan(WORLDS * CONDITIONS);
+        assertThat(selected).isGreaterThan(ROUNDS * CONDITIONS);
     }
 
     private static int compare(

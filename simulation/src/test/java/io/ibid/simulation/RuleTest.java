@@ -68,7 +68,7 @@ class RuleTest {
                 return report;
             }
         }
-        throw new AssertionError("nobody misses " + rule + " in " + SEEDS + " worlds");
+        throw new AssertionError("nobody misses " + rule + " in " + SEEDS + " runs");
     }
 
     @Test

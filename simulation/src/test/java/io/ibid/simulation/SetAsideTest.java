@@ -188,7 +188,7 @@ class SetAsideTest extends DegradationFixture {
                 assertThat(synced()).isLessThan(2);
             }
             assertOnlySecretIsSetAside();
-            lostReports += lab.resets().contains(Message.Reset.Reason.ECHO) ? 1 : 0;
+            lostReports += lab.resets().contains(Message.Reset.Reason.REFUSALS) ? 1 : 0;
         }
         assertThat(lostReports).isGreaterThanOrEqualTo(killsServer ? 0 : 1);
     }

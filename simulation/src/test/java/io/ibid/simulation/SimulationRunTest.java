@@ -89,6 +89,6 @@ class SimulationRunTest {
                 return;
             }
         }
-        fail("twenty worlds with units in two commits keep every promise");
+        fail("twenty runs with units in two commits keep every invariant");
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The storage of production does what worlds rely on. Peers and the simulation know nothing of each other, and are built and tested at the same time. */
+/** The storage of production does what the simulator relies on. Peers and the simulation know nothing of each other, and are built and tested at the same time. */
 @Tag("slow")
 class StorageContractTest {
     @TempDir

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * and when everything has settled each observer has been told the newest state.
  */
 public class LiveOracleTest {
-    private static final int WORLDS = Boolean.getBoolean("ibid.long") ? 40_000 : 600;
+    private static final int RUNS = Boolean.getBoolean("ibid.long") ? 40_000 : 600;
 
     private static final List<String> VALUES = List.of(
             "1",
@@ -44,34 +44,34 @@ public class LiveOracleTest {
     void an_observer_has_what_its_query_answers() {
         int deliveries = 0;
         int kept = 0;
-        for (long seed = 0; seed < WORLDS; seed++) {
+        for (long seed = 0; seed < RUNS; seed++) {
             try (Tuning.Scope scope = Tuning.tiny(seed).install()) {
-                for (LiveWorld.Watcher watcher : run(seed)) {
+                for (LiveRun.Watcher watcher : run(seed)) {
                     deliveries += watcher.deliveries;
                     kept += watcher.kept;
                 }
             }
         }
-        assertThat(deliveries).isGreaterThan(WORLDS * 20);
+        assertThat(deliveries).isGreaterThan(RUNS * 20);
         assertThat(kept).isGreaterThan(deliveries / 4).isLessThan(deliveries);
     }
 
-    /** Plays one world under the tuning that is installed. */
+    /** Plays one run under the tuning that is installed. */
     public static void check(long seed) {
         assertThat(run(seed)).isNotEmpty();
     }
 
-    private static List<LiveWorld.Watcher> run(long seed) {
+    private static List<LiveRun.Watcher> run(long seed) {
         Random random = new Random(seed);
         MemoryAccount memory = memory(random.nextInt(4) == 0 ? 1 << 20 : 1 << 30);
         // Leaves a small heap room for one sort and a few results.
         long taken = random.nextInt(60_000);
         memory.reserve(taken);
-        try (LiveWorld world = new LiveWorld(seed, memory)) {
-            play(world, random);
-            world.watchers.forEach(watcher -> watcher.query().close());
+        try (LiveRun live = new LiveRun(seed, memory)) {
+            play(live, random);
+            live.watchers.forEach(watcher -> watcher.query().close());
             assertThat(memory.usedBytes()).as("memory of closed observers").isEqualTo(taken);
-            return world.watchers;
+            return live.watchers;
         } catch (RuntimeException | AssertionError failure) {
             throw new AssertionError("seed " + seed + ": " + failure.getMessage(), failure);
         }
@@ -81,21 +81,21 @@ public class LiveOracleTest {
         return MemoryAccounts.ofHeap(heapBytes).of(MemoryUse.OBSERVERS);
     }
 
-    private static void play(LiveWorld world, Random random) {
+    private static void play(LiveRun live, Random random) {
         int documents = 5 + random.nextInt(40);
         if (random.nextBoolean()) {
-            world.upsert(documents(random, documents, documents));
+            live.upsert(documents(random, documents, documents));
         }
         for (int i = 0; i < 40; i++) {
-            if (world.watchers.size() < 12 && random.nextInt(3) == 0) {
-                watch(world, random);
+            if (live.watchers.size() < 12 && random.nextInt(3) == 0) {
+                watch(live, random);
             }
-            change(world, random, documents);
+            change(live, random, documents);
             for (int steps = random.nextInt(12); steps > 0; steps--) {
-                world.step();
+                live.step();
             }
-            if (random.nextInt(6) == 0 && !world.watchers.isEmpty()) {
-                LiveWorld.Watcher watcher = world.watchers.get(random.nextInt(world.watchers.size()));
+            if (random.nextInt(6) == 0 && !live.watchers.isEmpty()) {
+                LiveRun.Watcher watcher = live.watchers.get(random.nextInt(live.watchers.size()));
                 if (random.nextInt(3) == 0) {
                     watcher.query().close();
                 } else {
@@ -103,18 +103,18 @@ public class LiveOracleTest {
                 }
             }
         }
-        world.settle();
-        for (LiveWorld.Watcher watcher : world.watchers) {
+        live.settle();
+        for (LiveRun.Watcher watcher : live.watchers) {
             if (watcher.manual) {
                 watcher.manual = false;
                 watcher.askForNext();
             }
         }
-        world.settle();
-        for (LiveWorld.Watcher watcher : world.watchers) {
+        live.settle();
+        for (LiveRun.Watcher watcher : live.watchers) {
             if (!watcher.query().isClosed()) {
-                List<String> truth = world.now(watcher.select);
-                if (!truth.equals(LiveWorld.FAILED)) {
+                List<String> truth = live.now(watcher.select);
+                if (!truth.equals(LiveRun.FAILED)) {
                     assertThat(watcher.lines())
                             .as(watcher.select.statement().text())
                             .isEqualTo(truth);
@@ -123,27 +123,27 @@ public class LiveOracleTest {
         }
     }
 
-    private static void watch(LiveWorld world, Random random) {
+    private static void watch(LiveRun live, Random random) {
         try {
-            LiveWorld.Watcher watcher = world.watch(select(random), "{\"p\":2,\"list\":[1,\"x\",null]}");
+            LiveRun.Watcher watcher = live.watch(select(random), "{\"p\":2,\"list\":[1,\"x\",null]}");
             watcher.manual = random.nextInt(4) == 0;
         } catch (QueryException nonsense) {
             assertThat(nonsense.code()).isIn(ErrorCode.QUERY_INVALID, ErrorCode.QUERY_EVALUATION);
         }
     }
 
-    private static void change(LiveWorld world, Random random, int documents) {
+    private static void change(LiveRun live, Random random, int documents) {
         switch (random.nextInt(8)) {
-            case 0 -> world.delete(id(random, documents));
-            case 1 -> world.commit(tx -> tx.evict("c", LiveWorld.id(id(random, documents))));
-            case 2 -> world.upsert(documents(random, documents, 1 + random.nextInt(documents)));
+            case 0 -> live.delete(id(random, documents));
+            case 1 -> live.commit(tx -> tx.evict("c", LiveRun.id(id(random, documents))));
+            case 2 -> live.upsert(documents(random, documents, 1 + random.nextInt(documents)));
             case 3 ->
-                world.commit(tx -> {
+                live.commit(tx -> {
                     for (int i = random.nextInt(documents); i > 0; i--) {
-                        tx.delete("c", LiveWorld.id(id(random, documents)));
+                        tx.delete("c", LiveRun.id(id(random, documents)));
                     }
                 });
-            default -> world.upsert(documents(random, documents, 1 + random.nextInt(3)));
+            default -> live.upsert(documents(random, documents, 1 + random.nextInt(3)));
         }
     }
 
@@ -178,23 +178,23 @@ public class LiveOracleTest {
 
     @Test
     void a_join_runs_again_only_when_a_document_changes_that_may_have_a_part_in_it() {
-        try (LiveWorld world = new LiveWorld(1, memory(1 << 30))) {
-            LiveWorld.Watcher watcher = world.watch(
+        try (LiveRun live = new LiveRun(1, memory(1 << 30))) {
+            LiveRun.Watcher watcher = live.watch(
                     "SELECT l.n, r.n AS m FROM c l JOIN c r ON r._id = l.a AND r.b = 1 WHERE l.color = 'x'");
-            world.settle();
+            live.settle();
             for (String unconcerned :
                     List.of("{\"_id\":\"1\",\"color\":\"y\",\"b\":2}", "{\"_id\":\"2\",\"a\":\"3\",\"n\":5}")) {
-                world.upsert(unconcerned);
-                world.settle();
+                live.upsert(unconcerned);
+                live.settle();
                 assertThat(watcher.deliveries).as(unconcerned).isEqualTo(1);
             }
-            world.upsert("{\"_id\":\"2\",\"a\":\"3\",\"n\":5,\"color\":\"x\"}");
-            world.upsert("{\"_id\":\"3\",\"b\":1,\"n\":6}");
-            world.settle();
+            live.upsert("{\"_id\":\"2\",\"a\":\"3\",\"n\":5,\"color\":\"x\"}");
+            live.upsert("{\"_id\":\"3\",\"b\":1,\"n\":6}");
+            live.settle();
             assertThat(watcher.lines()).containsExactly("{\"_id\":{\"l\":\"2\",\"r\":\"3\"},\"m\":6,\"n\":5}");
             int told = watcher.deliveries;
-            world.upsert("{\"_id\":\"3\",\"b\":2}");
-            world.settle();
+            live.upsert("{\"_id\":\"3\",\"b\":2}");
+            live.settle();
             assertThat(watcher.lines()).isEmpty();
             assertThat(watcher.deliveries).isEqualTo(told + 1);
         }

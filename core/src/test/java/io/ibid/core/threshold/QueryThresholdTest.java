@@ -66,8 +66,8 @@ class QueryThresholdTest {
         CacheHistory.run(seed, 300);
         IndexModelTest.run(seed);
         IndexSortTest.compareWithScan(seed);
-        for (int world = 0; world < 4; world++) {
-            LiveOracleTest.check(4L * seed + world);
+        for (int run = 0; run < 4; run++) {
+            LiveOracleTest.check(4L * seed + run);
         }
         OracleTest.run(100L * seed, 100L * seed + 100);
         new JoinOracleTest().run(50 * seed, 50 * seed + 50);

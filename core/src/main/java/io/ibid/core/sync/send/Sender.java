@@ -217,7 +217,7 @@ public final class Sender {
         Message.Reset reset = Resumption.checkToken(resume, subscriptions.withoutLane(), context.tags(), snapshot);
         boolean mustReconcile = context.setAside().onResume();
         if (mustReconcile && resume.commit() > 0) {
-            reset = new Message.Reset(reset == null ? Message.Reset.Reason.ECHO : reset.reason(), List.of());
+            reset = new Message.Reset(reset == null ? Message.Reset.Reason.REFUSALS : reset.reason(), List.of());
         }
         if (reset != null) {
             session.send(reset);

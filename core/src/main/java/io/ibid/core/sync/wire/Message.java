@@ -257,7 +257,7 @@ public sealed interface Message {
             /** The sender no longer keeps the chain of the token's commit. */
             OLD,
             /** The sender may have lost track of documents that are set aside. */
-            ECHO,
+            REFUSALS,
             /** The receiver's permissions have changed. */
             FILTER
         }

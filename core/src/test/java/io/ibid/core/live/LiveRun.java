@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * A store in memory with live queries over it. What happens beside the loop, and when the loop gets to its next task, is decided by a
  * seed, so that loads, slices of large commits, commits and deliveries come in every order. All snapshots are kept to compare with.
  */
-final class LiveWorld implements AutoCloseable {
+final class LiveRun implements AutoCloseable {
     /** What a query answers that fails. */
     static final List<String> FAILED = List.of("failed");
 
@@ -52,7 +52,7 @@ final class LiveWorld implements AutoCloseable {
     /** How often the store was asked for a snapshot: once a load. */
     int loads;
 
-    LiveWorld(long seed, MemoryAccount memory) {
+    LiveRun(long seed, MemoryAccount memory) {
         random = new Random(seed);
         byte[] key = new byte[StoreIdentity.KEY_LENGTH];
         key[0] = 2;
@@ -293,7 +293,7 @@ final class LiveWorld implements AutoCloseable {
                 rows = result.rows();
                 lines = json(rows);
                 List<String> truth =
-                        LiveWorld.this.rows(select, history.floorEntry(commit).getValue());
+                        LiveRun.this.rows(select, history.floorEntry(commit).getValue());
                 if (!lines.equals(truth) && !truth.equals(FAILED)) {
                     throw new AssertionError(
                             select.statement().text() + " at commit " + commit + "\n got " + lines + "\n not " + truth);

@@ -1,4 +1,4 @@
-package io.ibid.acceptance.judge;
+package io.ibid.acceptance.oracle;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +8,7 @@ import java.util.Random;
  * Random SELECTs over the features, each in DQL and in SQLite's SQL. Only what both languages say alike: texts with texts and numbers with
  * numbers, no tests of NULL or MISSING, no COUNT of booleans. What is missing here is NULL there, and sorts last, then first.
  */
-final class JudgedStatements {
+final class StatementPairs {
     private static final List<String> TEXTS = List.of("area", "name", "description", "source_file", "mdn_url");
     private static final List<String> BOOLEANS =
             List.of("status.deprecated", "status.experimental", "status.standard_track");
@@ -20,7 +20,7 @@ final class JudgedStatements {
 
     private final Random random;
 
-    JudgedStatements(long seed) {
+    StatementPairs(long seed) {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
     }
 

@@ -1,8 +1,8 @@
-package io.ibid.acceptance.judge;
+package io.ibid.acceptance.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.acceptance.judge.JudgedStatements.Pair;
+import io.ibid.acceptance.oracle.StatementPairs.Pair;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Timeout;
 /** A database by other people, asked the same over the same real documents with nested arrays and objects, answers the same rows. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
-class SqliteJudgeTest {
+class SqliteOracleTest {
     private static final boolean LONG = Boolean.getBoolean("ibid.long");
     private static final int STATEMENTS = LONG ? 50_000 : 2_500;
     /** One document in so many, since most statements read all of them. */
@@ -42,7 +42,7 @@ class SqliteJudgeTest {
 
     private static final double ROUNDING = 1e-9;
 
-    private final OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "judge"));
+    private final OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "oracle"));
     private Connection sqlite;
 
     @BeforeAll
@@ -54,7 +54,7 @@ class SqliteJudgeTest {
             setup.execute("CREATE INDEX by_name ON features (json_extract(doc, '$.name'))");
         }
         List<Value> documents = new ArrayList<>();
-        try (InputStream file = SqliteJudgeTest.class.getResourceAsStream("/io/ibid/cli/demo/web-features.jsonl.gz");
+        try (InputStream file = SqliteOracleTest.class.getResourceAsStream("/io/ibid/cli/demo/web-features.jsonl.gz");
                 PreparedStatement insert = sqlite.prepareStatement("INSERT INTO features VALUES (?, jsonb(?))")) {
             assertThat(file).isNotNull();
             List<String> lines = new String(new GZIPInputStream(file).readAllBytes(), StandardCharsets.UTF_8)
@@ -127,7 +127,7 @@ class SqliteJudgeTest {
         long rows = 0;
         int withRows = 0;
         for (int seed = 0; seed < STATEMENTS; seed++) {
-            Pair statement = new JudgedStatements(seed).select();
+            Pair statement = new StatementPairs(seed).select();
             List<Value.Struct> theirs = ask(statement.sql());
             List<Value.Struct> ours = run(statement.dql(), Value.Struct.EMPTY);
             if (!agree(ours, theirs)) {
