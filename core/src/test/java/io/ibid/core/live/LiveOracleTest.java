@@ -179,8 +179,8 @@ public class LiveOracleTest {
     @Test
     void a_join_runs_again_only_when_a_document_changes_that_may_have_a_part_in_it() {
         try (LiveRun live = new LiveRun(1, memory(1 << 30))) {
-            LiveRun.Watcher watcher = live.watch(
-                    "SELECT l.n, r.n AS m FROM c l JOIN c r ON r._id = l.a AND r.b = 1 WHERE l.color = 'x'");
+            LiveRun.Watcher watcher =
+                    live.watch("SELECT l.n, r.n AS m FROM c l JOIN c r ON r._id = l.a AND r.b = 1 WHERE l.color = 'x'");
             live.settle();
             for (String unconcerned :
                     List.of("{\"_id\":\"1\",\"color\":\"y\",\"b\":2}", "{\"_id\":\"2\",\"a\":\"3\",\"n\":5}")) {
