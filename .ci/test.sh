@@ -42,10 +42,10 @@ scaled_sources() {
 computing='^(core|simulation)/'
 
 run_suite() {
-  start_tests computing default-test 5 < <(test_sources | grep -E "$computing")
+  start_tests computing default-test 10 < <(test_sources | grep -E "$computing")
   start_tests acceptance default-test 0 < <(test_sources | grep '^acceptance/')
   start_tests others default-test 0 < <(test_sources | grep -v -E "$computing|^acceptance/")
-  await_mavens
+  await_mavens computing
   start_tests alone alone 0 < <(test_sources | grep '^acceptance/')
   await_mavens
 }
@@ -86,15 +86,16 @@ start_tests() {
   start_maven "$step" "$niceness" -Dmaven.test.failure.ignore=true -Dsurefire.includesFile="$classes" "$@" jar:jar "surefire:test@$execution"
 }
 
-# Waits for all started steps, and notes their times. Sets broken if a Maven failed.
+# Waits for all started steps but $1, and notes their times. Sets broken if a Maven failed.
 await_mavens() {
-  local job pid step since left
-  while [ -n "$running" ]; do
-    left=
+  local job pid step since left awaited=$running
+  while [ -n "$awaited" ]; do
+    left= awaited=
     for job in $running; do
       IFS=: read -r pid step since <<<"$job"
       if kill -0 "$pid" 2>/dev/null; then
         left="$left $job"
+        [ "$step" = "${1:-}" ] || awaited=1
         continue
       fi
       wait "$pid" || broken=1
@@ -104,7 +105,7 @@ await_mavens() {
     done
     running=$left
     [ -t 2 ] && show "testing … $(tests_so_far) tests so far, $((SECONDS - started)) s"
-    [ -z "$running" ] || sleep 0.5
+    [ -z "$awaited" ] || sleep 0.5
   done
   clear_line
 }

@@ -38,6 +38,7 @@ class ArchiveTest {
     }
 
     @Test
+    @Tag("long")
     void a_server_and_three_peers_agree_in_the_demo() throws Exception {
         archive.assertDemoAgrees(folder);
     }

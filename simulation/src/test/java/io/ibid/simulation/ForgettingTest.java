@@ -25,7 +25,7 @@ class ForgettingTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_small_peer_forgets_a_deletion_after_a_week_and_its_server_after_a_month() {
         connect();
         lab.write(device, t -> Lab.insert(t, "cars", "c", "color", "red"));
@@ -102,7 +102,7 @@ class ForgettingTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void the_time_of_a_server_counts_where_the_device_would_keep_tombstones_longer() {
         connect();
         set(device, "tombstone_ttl_hours", Value.of(100_000));

@@ -232,7 +232,7 @@ class ScopeTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_deletion_that_the_server_never_gets_is_not_forgotten() {
         star();
         lab.write(device, t -> Lab.insert(t, "cars", "c", "color", "red"));

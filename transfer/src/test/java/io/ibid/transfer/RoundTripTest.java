@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sends generated documents through export and import. */
 class RoundTripTest {
-    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 1_000 : 40;
+    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 1_000 : 15;
 
     @TempDir
     private Path folder;

@@ -58,6 +58,7 @@ class SuiteScriptTest {
                         "default-test all processes/KillTest.java",
                         "default-test all NewTest.java",
                         "alone all processes/KillTest.java")
+                .filteredOn(line -> !line.matches(".*(Fuzz|Plain)Test.java")) // core's tests may run beside them
                 .endsWith("alone all processes/KillTest.java");
     }
 

@@ -140,6 +140,7 @@ class FaultsTest {
     }
 
     @Test
+    @Tag("long")
     void a_peer_whose_disk_is_full_says_so_keeps_what_it_has_and_goes_on_when_there_is_room() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");

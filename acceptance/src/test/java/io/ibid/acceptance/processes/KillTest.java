@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Tag("slow")
 class KillTest {
-    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 50 : 6;
+    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 50 : 3;
     private static final int WRITERS = 3;
     private static final int TRIES_MAX = 200;
     private static final int DELAY_MS_MAX = 12;

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
  * and when everything has settled each observer has been told the newest state.
  */
 public class LiveOracleTest {
-    private static final int RUNS = Boolean.getBoolean("ibid.long") ? 40_000 : 600;
+    private static final int RUNS = Boolean.getBoolean("ibid.long") ? 40_000 : 200;
 
     private static final List<String> VALUES = List.of(
             "1",

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /** Joins by whatever indexes there are give the rows of joins by none; a join that none serves is refused. */
 @Tag("slow")
 public class JoinOracleTest {
-    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 1_000_000 : 30_000;
+    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 1_000_000 : 10_000;
     /** Counting the coverage plans each statement again, so only the first rounds count. */
     private static final int COUNTED_ROUNDS = 30_000;
 

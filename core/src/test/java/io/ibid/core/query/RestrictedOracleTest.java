@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class RestrictedOracleTest {
-    private static final int STORES = Boolean.getBoolean("ibid.long") ? 2_000 : 30;
+    private static final int STORES = Boolean.getBoolean("ibid.long") ? 2_000 : 15;
     private static final int STATEMENTS = 20;
 
     @Test

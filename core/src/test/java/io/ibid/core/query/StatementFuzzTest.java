@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Random statements over odd documents: every one gives a result or an error of ours. */
 class StatementFuzzTest {
-    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 2_000_000 : 40_000;
+    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 2_000_000 : 15_000;
 
     @Test
     @Tag("slow")

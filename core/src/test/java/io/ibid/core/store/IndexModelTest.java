@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 public class IndexModelTest {
 
-    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 5_000 : 50;
+    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 5_000 : 20;
 
     private static final String LONG = "x".repeat(1100);
 

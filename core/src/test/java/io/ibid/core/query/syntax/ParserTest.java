@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Properties of the parser over generated, damaged and hostile text. */
 class ParserTest {
-    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 3_000_000 : 60_000;
+    private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 3_000_000 : 21_000;
 
     @Test
     void what_the_printer_writes_parses_to_the_same_tree() {

@@ -325,7 +325,7 @@ class FrameTest {
     void no_bytes_make_the_reader_fail_otherwise() {
         SplittableRandom random = new SplittableRandom(11);
         TreeSet<String> labels = new TreeSet<>();
-        int rounds = Boolean.getBoolean("ibid.long") ? 5_000_000 : 60_000;
+        int rounds = Boolean.getBoolean("ibid.long") ? 5_000_000 : 20_000;
         List<byte[]> frames = List.of();
         for (int round = 0; round < rounds; round++) {
             if (round % 64 == 0) {

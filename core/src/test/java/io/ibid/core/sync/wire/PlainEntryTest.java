@@ -94,7 +94,7 @@ final class PlainEntryTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_received_plain_document_gives_the_record_of_a_merge_and_the_delta_that_was_sent() {
         int ofOneEvent = 0;
         int ofSeveralEvents = 0;
