@@ -70,7 +70,7 @@ class CausalGapsTest extends SessionFixture {
     @Tag("slow")
     void worlds_in_which_order_is_kept_everywhere_count_none() {
         int judged = 0;
-        int runs = Boolean.getBoolean("ibid.long") ? 300 : 10;
+        int runs = Boolean.getBoolean("ibid.long") ? 300 : 30;
         for (long seed = 0; seed < runs; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int peers = random.nextInt(3, 8);

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Tag("slow")
 public class OracleTest {
-    private static final int CASES = Boolean.getBoolean("ibid.long") ? 5_000_000 : 20_000;
+    private static final int CASES = Boolean.getBoolean("ibid.long") ? 5_000_000 : 70_000;
     /** Counting the coverage costs a third of a case, so only the first cases count. */
     private static final int COUNTED_CASES = 70_000;
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Timeout;
 /** Reads give the same results on both sides of every tunable threshold, and every limit is enforced where it is declared. */
 @Tag("slow")
 class QueryThresholdTest {
-    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 1_000 : 10;
+    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 1_000 : 24;
 
     /** These need an open database. {@code ReadMemoryTest} of the peer module crosses them. */
     private static final Set<QueryThreshold> OF_THE_RUNTIME = EnumSet.of(
