@@ -165,6 +165,7 @@ final class ShopChain implements AutoCloseable {
     /** The warnings and errors of all processes so far, each after the name of its device. */
     List<String> log() throws IOException {
         List<String> lines = new ArrayList<>(lines(servers));
+        lines.removeIf(line -> line.contains(": The console is at ")); // the one line on stderr that is no warning
         for (ShopDevice device : devices) {
             lines.addAll(device.log());
         }
