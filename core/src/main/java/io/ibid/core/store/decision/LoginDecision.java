@@ -213,7 +213,7 @@ public final class LoginDecision {
             return transaction.seal();
         }
 
-        /** Records a complete sweep. The caller has deleted the contents before, so that the next login repeats that after a crash. */
+        /** Records a complete sweep. The caller deletes the contents first, so that after a crash the next login deletes them again. */
         public Change end(Head head) {
             ReadRules rules = Objects.requireNonNull(LoginTable.readRules(head.image()));
             return isAtEnd && !hasSkipped && !rules.isSwept()
