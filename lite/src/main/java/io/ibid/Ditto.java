@@ -342,7 +342,7 @@ public final class Ditto implements DittoResource {
         stages.refuseNew();
         boolean waits = !database.isPartOfTransaction();
         if (first && !waits) {
-            Thread.ofPlatform().name("ibid-" + database.databaseId() + "-close").start(this::finish);
+            new Thread(this::finish, "ibid-" + database.databaseId() + "-close").start();
         } else if (first) {
             finish();
         } else if (waits) {

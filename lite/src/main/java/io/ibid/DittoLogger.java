@@ -3,6 +3,7 @@ package io.ibid;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.OpenDatabase;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -102,13 +103,14 @@ public final class DittoLogger {
     public static CompletionStage<DittoULong> exportToFile(String path) {
         Objects.requireNonNull(path, "path");
         CompletableFuture<DittoULong> stage = new CompletableFuture<>();
-        Thread.ofPlatform().daemon().name("ibid-log-export").start(() -> {
+        Runnable export = () -> {
             try {
                 stage.complete(exportToFileBlocking(path));
             } catch (Throwable e) { // the stage carries it
                 stage.completeExceptionally(e);
             }
-        });
+        };
+        Threads.daemon("ibid-log-export", export).start();
         return stage;
     }
 }

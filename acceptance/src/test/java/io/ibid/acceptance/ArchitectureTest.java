@@ -49,7 +49,7 @@ class ArchitectureTest {
 
     /** The subpackages of a module, and a dot for its own package. Each may use only those after it. */
     private static final Map<String, String> LAYERS = Map.of(
-            "peer", "sdk runtime discovery transport rocksdb logging journal disk threshold .",
+            "peer", "sdk runtime discovery transport rocksdb logging journal disk platform threshold .",
             "server",
                     ". forward admin feed transfer api metrics sync auth audit console filter routing admission database http tls threshold",
             "cluster", "node feed objects replica control placement .",

@@ -3,6 +3,7 @@ package io.ibid.peer.logging;
 import static io.ibid.peer.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -41,13 +42,8 @@ public final class LogRouter implements Logs.Sink {
 
     private final boolean hasProvider = hasProvider();
     private final LinkedHashMap<Path, LogFiles> files = new LinkedHashMap<>();
-    private final ThreadPoolExecutor callbacks = new ThreadPoolExecutor(
-            1,
-            1,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            Thread.ofPlatform().name("ibid-log").daemon().factory());
+    private final ThreadPoolExecutor callbacks =
+            new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons("ibid-log"));
     private volatile @Nullable LogFiles current;
     private volatile @Nullable Callback callback;
     private volatile @Nullable Path textFile;

@@ -3,6 +3,7 @@ package io.ibid.peer.sdk;
 import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
 import static io.ibid.peer.threshold.SdkThreshold.PIPELINED_WRITES;
 
+import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -58,8 +59,7 @@ public final class Stages implements AutoCloseable {
                 new SynchronousQueue<>(),
                 StatementThread.factory(name + "-stage-"),
                 // After close there is no pool any more, but whoever waits for a stage is still to be told.
-                (task, pool) ->
-                        Thread.ofPlatform().name(name + "-stage-late").daemon().start(task));
+                (task, pool) -> Threads.daemon(name + "-stage-late", task).start());
         completions = new Completions(callbacks);
     }
 

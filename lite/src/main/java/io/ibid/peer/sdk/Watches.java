@@ -3,6 +3,7 @@ package io.ibid.peer.sdk;
 import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Threads;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -29,8 +30,7 @@ public final class Watches implements AutoCloseable {
 
     public Watches(String name, Stages stages) {
         this.stages = stages;
-        this.ticks = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().name(name + "-watches").daemon().factory());
+        this.ticks = new ScheduledThreadPoolExecutor(1, Threads.daemons(name + "-watches"));
         ticks.setRemoveOnCancelPolicy(true);
         ticks.setKeepAliveTime(IDLE_THREAD_MS.value(), TimeUnit.MILLISECONDS);
         ticks.allowCoreThreadTimeOut(true);

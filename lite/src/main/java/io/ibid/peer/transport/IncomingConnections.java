@@ -4,6 +4,7 @@ import static io.ibid.core.threshold.TransportThreshold.PENDING_HANDSHAKES;
 
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.link.OpenLinks;
 import io.ibid.peer.transport.link.PeerAuthenticator;
 import io.ibid.peer.transport.link.Rejections;
@@ -44,7 +45,12 @@ final class IncomingConnections {
     private final PeerAuthenticator authenticator;
     private final OpenLinks links;
     private final Rejections rejections;
-    private final Semaphore handshakes = new Semaphore(PENDING_HANDSHAKES.intValue());
+    /** A pending handshake holds two threads. */
+    private final int handshakesMax = Platform.current().hasVirtualThreads()
+            ? PENDING_HANDSHAKES.intValue()
+            : Math.max(1, PENDING_HANDSHAKES.intValue() / 8);
+
+    private final Semaphore handshakes = new Semaphore(handshakesMax);
     private volatile BiConsumer<String, ConnectionFailure> rejectionListener = (address, failure) -> {};
 
     IncomingConnections(PeerAuthenticator authenticator, OpenLinks links, Rejections rejections) {
@@ -84,11 +90,11 @@ final class IncomingConnections {
     /** A TLS handshake runs on a thread of its own, since the caller must accept or read further. */
     private void startInBackground(Incoming incoming) {
         if (PENDING_HANDSHAKES.observe(!handshakes.tryAcquire())) {
-            warn(incoming, PENDING_HANDSHAKES.value() + " other TLS handshakes are pending");
+            warn(incoming, handshakesMax + " other TLS handshakes are pending");
             NetworkErrors.closeOrWarn(incoming.connection());
             return;
         }
-        Thread.ofVirtual().name("ibid-accept-" + incoming.listener()).start(() -> {
+        Platform.current().startIo("ibid-accept-" + incoming.listener(), () -> {
             try {
                 if (start(incoming)) {
                     rejections.reset(incoming.host());

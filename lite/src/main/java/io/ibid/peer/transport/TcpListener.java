@@ -1,12 +1,12 @@
 package io.ibid.peer.transport;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.time.Duration;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -41,7 +41,7 @@ final class TcpListener implements Transport.Listener {
         this.onAccepted = onAccepted;
         this.onClosed = onClosed;
         this.address = PeerAddress.of((InetSocketAddress) server.getLocalSocketAddress());
-        this.thread = Thread.ofVirtual().name("ibid-listen-" + address).unstarted(this::accept);
+        this.thread = Platform.current().newIoThread("ibid-listen-" + address, this::accept);
     }
 
     void start() {
@@ -87,7 +87,7 @@ final class TcpListener implements Transport.Listener {
         }
         try {
             // The system frees the port only when the accepting thread has left it.
-            thread.join(Duration.ofMillis(CLOSE_MS_MAX));
+            thread.join(CLOSE_MS_MAX);
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }

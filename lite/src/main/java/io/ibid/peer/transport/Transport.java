@@ -11,6 +11,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.link.OpenLinks;
 import io.ibid.peer.transport.link.PeerAuthenticator;
 import io.ibid.peer.transport.link.Rejections;
@@ -278,7 +279,7 @@ public final class Transport implements Links, AutoCloseable {
 
     @Override
     public void dial(String address, Dialler dialler) {
-        Thread.ofVirtual().name("ibid-dial-" + address).start(() -> {
+        Platform.current().startIo("ibid-dial-" + address, () -> {
             try {
                 if (custom.has(address)) {
                     dialStream(address, dialler);

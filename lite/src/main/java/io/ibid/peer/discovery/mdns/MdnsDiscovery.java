@@ -5,6 +5,7 @@ import static io.ibid.peer.threshold.DiscoveryThreshold.SLEEP_GAP_MS;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.InterfaceFilter;
+import io.ibid.peer.platform.Threads;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.time.Duration;
@@ -28,7 +29,7 @@ public final class MdnsDiscovery implements Discovery {
     private final InterfaceFilter filter;
     private final Client client;
     private final Selector selector;
-    private final Thread thread = Thread.ofPlatform().name("ibid-mdns").daemon().unstarted(this::run);
+    private final Thread thread = Threads.daemon("ibid-mdns", this::run);
     /** By the name of the interface. Discovery thread only. */
     private Map<String, MdnsEndpoint> endpoints = Map.of();
     /** Wall time, because the monotonic clock of some systems stands still during sleep. Discovery thread only. */
@@ -135,7 +136,7 @@ public final class MdnsDiscovery implements Discovery {
         closed = true;
         selector.wakeup();
         try {
-            thread.join(CLOSE_TIMEOUT);
+            thread.join(CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -3,6 +3,8 @@ package io.ibid.peer.runtime.attachment;
 import io.ibid.core.attachment.Content;
 import io.ibid.core.attachment.FetchListener;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Platform;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -14,6 +16,9 @@ import org.slf4j.Logger;
 public final class FetchTask implements AutoCloseable {
     private static final Logger LOG = Logs.of(FetchTask.class);
     private static final long PROGRESS_EVERY_MS = 100;
+
+    /** Its queue holds at most one task for each open fetch. */
+    private static final Executor DELIVERIES = Platform.current().newIoExecutor("ibid-fetch", 32);
 
     private final Observer observer;
     private final Function<Content, HeldContent> holding;
@@ -95,15 +100,17 @@ public final class FetchTask implements AutoCloseable {
         }
         if (!delivers) {
             delivers = true;
-            Thread.ofVirtual().name("ibid-fetch").start(this::deliver);
+            DELIVERIES.execute(this::deliver);
         }
         return true;
     }
 
+    /** Returns its thread after every report, so that long fetches cannot keep the others waiting. */
     private void deliver() {
         try {
-            while (deliverOne()) {
+            if (deliverOne()) {
                 pause();
+                DELIVERIES.execute(this::deliver);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

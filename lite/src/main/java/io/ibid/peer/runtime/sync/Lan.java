@@ -15,6 +15,7 @@ import io.ibid.peer.discovery.Membership;
 import io.ibid.peer.discovery.Neighbour;
 import io.ibid.peer.discovery.NeighbourFile;
 import io.ibid.peer.discovery.NeighbourTable;
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.stream.PeerAddress;
@@ -176,7 +177,8 @@ final class Lan {
 
     private void startReconciler() {
         if (reconciler == null) {
-            reconciler = Thread.ofVirtual().name("ibid-lan").start(this::reconcileRepeatedly);
+            reconciler = Platform.current().newIoThread("ibid-lan", this::reconcileRepeatedly);
+            reconciler.start();
         }
     }
 

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.sync;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.change.Apply;
 import io.ibid.core.sync.session.Session;
+import io.ibid.peer.platform.Threads;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayDeque;
@@ -37,7 +38,7 @@ public final class SyncClasses {
     /** Returns at once. */
     public static void preload() {
         if (STARTED.compareAndSet(false, true)) {
-            Thread.ofPlatform().name("ibid-preload").daemon().start(SyncClasses::load);
+            Threads.daemon("ibid-preload", SyncClasses::load).start();
         }
     }
 

@@ -34,7 +34,7 @@ public record DatabaseThreads(
                 new LoopTimers(loop),
                 syncs,
                 new WorkerPool(name + "-worker-", workers, loop, syncs),
-                new TransferPool(name + "-transfer-", TRANSFER_THREADS, TRANSFER_QUEUE_TIMEOUT, loop),
+                new TransferPool(name + "-transfer", TRANSFER_THREADS, TRANSFER_QUEUE_TIMEOUT, loop),
                 new ObserverThreads(name + "-observer-"));
     }
 

@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
 import io.ibid.core.env.Offload;
+import io.ibid.peer.platform.Threads;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
@@ -30,7 +31,7 @@ public final class FsyncExecutor implements Offload, AutoCloseable {
 
     public FsyncExecutor(String name, Loop loop) {
         this.loop = loop;
-        this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::serve);
+        this.thread = Threads.daemon(name, this::serve);
     }
 
     @Override

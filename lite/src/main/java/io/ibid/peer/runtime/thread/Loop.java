@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.thread;
 
 import static io.ibid.peer.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
 
+import io.ibid.peer.platform.Threads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
@@ -46,7 +47,7 @@ public final class Loop implements Executor, AutoCloseable {
     /** @param failed told of a task that threw, which is a broken invariant: the instance must stop */
     public Loop(String name, Consumer<Throwable> failed) {
         this.failed = failed;
-        this.thread = Thread.ofPlatform().name(name).daemon().unstarted(this::drainForEver);
+        this.thread = Threads.daemon(name, this::drainForEver);
     }
 
     /** Queues the task for the loop's thread. Tasks that arrive after {@link #close} has finished are dropped. */

@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.thread;
 
 import io.ibid.core.env.Timers;
+import io.ibid.peer.platform.Threads;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
@@ -24,8 +25,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
     }
 
     private static ScheduledThreadPoolExecutor waiting() {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().name("ibid-timers").daemon().factory());
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, Threads.daemons("ibid-timers"));
         executor.setRemoveOnCancelPolicy(true);
         return executor;
     }

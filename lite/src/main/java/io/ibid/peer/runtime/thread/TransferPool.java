@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.thread;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.Threads;
 import java.time.Duration;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
@@ -27,12 +28,7 @@ public final class TransferPool implements Offload, AutoCloseable {
         this.loop = loop;
         this.queueTimeout = queueTimeout;
         this.threads = new ThreadPoolExecutor(
-                size,
-                size,
-                IDLE.toMillis(),
-                TimeUnit.MILLISECONDS,
-                new LinkedBlockingQueue<>(),
-                Thread.ofPlatform().daemon().name(name, 1).factory());
+                size, size, IDLE.toMillis(), TimeUnit.MILLISECONDS, new LinkedBlockingQueue<>(), Threads.daemons(name));
         threads.allowCoreThreadTimeOut(true);
     }
 

@@ -14,6 +14,8 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.Threshold;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Platform;
+import io.ibid.peer.platform.Threads;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -24,7 +26,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,7 +37,7 @@ import org.slf4j.Logger;
  * A connection as the core sees it. A reading thread, and a writing one as long as there is something to write, move frames; the methods of
  * {@link Link} and all calls of the handler are on the loop.
  *
- * <p>Threads are virtual, because a server has thousands of links. But a process dials few remote peers, and a change that comes from one of
+ * <p>Threads are virtual where the platform has them. But a process dials few remote peers, and a change that comes from one of
  * them should not wait until one thread after another has woken: a platform thread reads there, which the system wakes itself and which
  * may borrow the loop.
  *
@@ -51,9 +52,6 @@ final class WireLink implements Link {
     private static final Logger log = Logs.of(WireLink.class);
 
     private static final Outgoing END = new Outgoing(new byte[0], false);
-
-    private static final ThreadFactory WRITERS =
-            Thread.ofVirtual().name("ibid-write").factory();
 
     private final Wire wire;
     private final boolean dialler;
@@ -101,8 +99,10 @@ final class WireLink implements Link {
     /** Begins to read and write; the handler is told everything from now on. On the loop, once. */
     void start(Handler receiver) {
         handler = receiver;
-        Thread.Builder reader = dialler ? Thread.ofPlatform().daemon() : Thread.ofVirtual();
-        reader.name("ibid-read-" + remoteAddress).start(this::read);
+        String name = "ibid-read-" + remoteAddress;
+        Thread reader =
+                dialler ? Threads.daemon(name, this::read) : Platform.current().newIoThread(name, this::read);
+        reader.start();
     }
 
     @Override
@@ -121,7 +121,7 @@ final class WireLink implements Link {
     private void enqueue(Outgoing next) {
         queue.add(next);
         if (writing.compareAndSet(false, true)) {
-            WRITERS.newThread(this::write).start();
+            Platform.current().startIo("ibid-write", this::write);
         }
     }
 
@@ -154,7 +154,7 @@ final class WireLink implements Link {
         }
         resumeReading();
         enqueue(END);
-        Thread.ofVirtual().name("ibid-close-" + remoteAddress).start(this::closeInOrder);
+        Platform.current().startIo("ibid-close-" + remoteAddress, this::closeInOrder);
     }
 
     /** Loop. See {@link Handler#renewed}. */

@@ -3,6 +3,7 @@ package io.ibid.peer.transport.login;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_HANDLER_MS;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.stream.ServerAddress;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -45,7 +46,8 @@ public final class ExpirationCall {
                 LOGIN_HANDLER_MS.startTimer(),
                 left.isZero() ? Long.MAX_VALUE : Math.max(left.toMillis() / 2, GRACE_MS));
         Login before = logins.current(server);
-        Thread caller = Thread.ofVirtual().name("ibid-expiration-handler").start(() -> call(handler));
+        Thread caller = Platform.current().newIoThread("ibid-expiration-handler", () -> call(handler));
+        caller.start();
         boolean isInTime = false;
         try {
             isInTime = await(before, limitMs);

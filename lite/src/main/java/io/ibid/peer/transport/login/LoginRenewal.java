@@ -3,6 +3,7 @@ package io.ibid.peer.transport.login;
 import static io.ibid.core.threshold.TransportThreshold.LOGIN_RENEWAL_BACKOFF_MS;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Platform;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -45,7 +46,7 @@ public final class LoginRenewal {
 
     public synchronized void start() {
         if (thread == null) {
-            Thread created = Thread.ofVirtual().name(threadName).unstarted(this::run);
+            Thread created = Platform.current().newIoThread(threadName, this::run);
             thread = created;
             created.start();
         }

@@ -7,6 +7,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.stream.ConnectionException;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.ServerAddress;
@@ -202,14 +203,15 @@ public final class Logins {
 
     /** The server does not accept the credential, although it has not expired; see {@link Login#refused}. Does not block. */
     public void refused(ServerAddress server, String credential) {
-        Thread.ofVirtual()
-                .name("ibid-login-refused")
-                .start(() -> change(() -> {
-                    Login login = current(server);
-                    if (!closed && login != null && login.credential().equals(credential)) {
-                        logins.put(server.toString(), login.refused());
-                    }
-                }));
+        Platform.current()
+                .startIo(
+                        "ibid-login-refused",
+                        () -> change(() -> {
+                            Login login = current(server);
+                            if (!closed && login != null && login.credential().equals(credential)) {
+                                logins.put(server.toString(), login.refused());
+                            }
+                        }));
     }
 
     /** Nobody waits for a login any more. */

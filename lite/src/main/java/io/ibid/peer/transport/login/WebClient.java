@@ -2,6 +2,7 @@ package io.ibid.peer.transport.login;
 
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.stream.ForwardProxy;
 import io.ibid.peer.transport.tls.TrustedCertificates;
 import java.net.URI;
@@ -44,7 +45,7 @@ public final class WebClient {
             HttpClient.Builder builder = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(Duration.ofMillis(CONNECT_TIMEOUT_MS.value()))
-                    .executor(task -> Thread.ofVirtual().name("ibid-http").start(task));
+                    .executor(task -> Platform.current().startIo("ibid-http", task));
             made = (trust == null ? builder : builder.sslContext(trust)).build();
             client = made;
         }

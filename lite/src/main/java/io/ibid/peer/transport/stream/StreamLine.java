@@ -6,6 +6,7 @@ import static io.ibid.core.threshold.TransportThreshold.STREAM_QUEUE_PACKETS;
 
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.LinkProfile;
+import io.ibid.peer.platform.Threads;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -69,7 +70,7 @@ public final class StreamLine {
 
     private StreamLine(CustomTransport transport) {
         this.transport = transport;
-        this.reader = thread("read").unstarted(this::run);
+        this.reader = thread("read", this::run);
     }
 
     /** Opens the stream in the background. */
@@ -79,8 +80,8 @@ public final class StreamLine {
         return line;
     }
 
-    private Thread.Builder thread(String job) {
-        return Thread.ofPlatform().daemon().name("ibid-" + job + "-" + transport.address());
+    private Thread thread(String job, Runnable task) {
+        return Threads.daemon("ibid-" + job + "-" + transport.address(), task);
     }
 
     /** Ends the present connection, if any, and waits until the other end wants a new one too. */
@@ -136,7 +137,7 @@ public final class StreamLine {
             }
             if (!isEnded()) {
                 transitionTo(new Ended(cause));
-                thread("close").start(this::flushAndClose);
+                thread("close", this::flushAndClose).start();
             }
         } finally {
             lock.unlock();
@@ -154,7 +155,7 @@ public final class StreamLine {
                 closeStreams();
                 return;
             }
-            thread("write").start(() -> writePackets(open.output()));
+            thread("write", () -> writePackets(open.output())).start();
             Slip packets = new Slip(open.input());
             for (byte[] packet = packets.next(); packet != null && !isEnded(); packet = packets.next()) {
                 onPacket(packet);

@@ -4,6 +4,7 @@ import static io.ibid.core.threshold.TransportThreshold.TLS_HANDSHAKE_MS;
 
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.stream.ConnectionException;
 import io.ibid.peer.transport.stream.InflowMeter;
 import io.ibid.peer.transport.stream.NetworkErrors;
@@ -168,7 +169,7 @@ public final class Tls {
         /** A read timeout would bound each read and not the handshake, so a timer closes the plain socket. */
         private void completeInTime() throws IOException {
             CompletableFuture<Boolean> isLate = new CompletableFuture<>();
-            Thread.ofVirtual().name("ibid-tls-timeout").start(() -> closeIfLate(isLate));
+            Platform.current().startIo("ibid-tls-timeout", () -> closeIfLate(isLate));
             try {
                 socket.startHandshake();
             } catch (IOException failed) {

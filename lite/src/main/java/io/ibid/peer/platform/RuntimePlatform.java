@@ -1,0 +1,88 @@
+package io.ibid.peer.platform;
+
+import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
+
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.jspecify.annotations.Nullable;
+
+/** Finds out by reflection what the runtime has, so that one jar serves all of them. */
+final class RuntimePlatform implements Platform {
+    static final Platform INSTANCE = new RuntimePlatform(!"false".equals(System.getProperty("ibid.virtualThreads")));
+
+    private static final String IDLE_NAME = "ibid-io";
+
+    private final @Nullable ThreadFactory virtualThreads;
+
+    /** A link starts its writer anew for every burst of frames, which is too often to create a thread of the system. */
+    private final Executor reusedThreads = new ThreadPoolExecutor(
+            0,
+            Integer.MAX_VALUE,
+            IDLE_THREAD_MS.value(),
+            MILLISECONDS,
+            new SynchronousQueue<>(),
+            Threads.daemons(IDLE_NAME));
+
+    RuntimePlatform(boolean wantsVirtualThreads) {
+        virtualThreads = wantsVirtualThreads ? findVirtualThreads() : null;
+    }
+
+    private static @Nullable ThreadFactory findVirtualThreads() {
+        try {
+            Object builder = Thread.class.getMethod("ofVirtual").invoke(null);
+            return (ThreadFactory) Class.forName("java.lang.Thread$Builder")
+                    .getMethod("factory")
+                    .invoke(builder);
+        } catch (ReflectiveOperationException beforeJdk21) {
+            return null;
+        }
+    }
+
+    @Override
+    public boolean hasVirtualThreads() {
+        return virtualThreads != null;
+    }
+
+    @Override
+    public Thread newIoThread(String name, Runnable task) {
+        if (virtualThreads == null) {
+            return Threads.daemon(name, task);
+        }
+        Thread thread = virtualThreads.newThread(task);
+        thread.setName(name);
+        return thread;
+    }
+
+    @Override
+    public void startIo(String name, Runnable task) {
+        if (hasVirtualThreads()) {
+            newIoThread(name, task).start();
+            return;
+        }
+        reusedThreads.execute(() -> {
+            Thread.currentThread().setName(name);
+            task.run();
+            Thread.currentThread().setName(IDLE_NAME);
+        });
+    }
+
+    @Override
+    public Executor newIoExecutor(String name, int threadsMax) {
+        if (hasVirtualThreads()) {
+            return task -> startIo(name, task);
+        }
+        ThreadPoolExecutor pool = new ThreadPoolExecutor(
+                threadsMax,
+                threadsMax,
+                IDLE_THREAD_MS.value(),
+                MILLISECONDS,
+                new LinkedBlockingQueue<>(),
+                Threads.daemons(name));
+        pool.allowCoreThreadTimeOut(true);
+        return pool;
+    }
+}
