@@ -5,9 +5,6 @@ open module ibid.peer {
     requires ibid.core;
     requires java.net.http;
     requires javax.jmdns;
-    requires org.bouncycastle.pkix;
-    requires org.bouncycastle.provider;
-    requires org.lz4.java;
     requires org.slf4j;
     requires rocksdbjni;
 

@@ -20,8 +20,8 @@ import picocli.CommandLine.Spec;
 final class ClasspathCommand implements Callable<Integer> {
     /** {@code ArchiveTest} compares this with the dependencies of ibid-peer. The other jars would replace an app's logging, for example. */
     private static final Pattern SDK_JAR =
-            Pattern.compile("(ibid-(peer|core)|rocksdbjni|slf4j-api|re2j|lz4-java|jmdns|jspecify|annotations"
-                    + "|jackson-(core|databind|annotations)|bc(pkix|util|prov)-jdk18on)-[0-9].*\\.jar");
+            Pattern.compile("(ibid-(peer|core)|rocksdbjni|slf4j-api|re2j|jmdns|jspecify|annotations"
+                    + "|jackson-(core|databind|annotations))-[0-9].*\\.jar");
 
     @Spec
     private CommandSpec spec;

@@ -16,16 +16,14 @@ final class RuntimePlatform implements Platform {
 
     private static final String IDLE_NAME = "ibid-io";
 
+    /** Longer than the interval of pings, so that an idle link creates no threads. */
+    private static final long REUSE_MS = 90_000;
+
     private final @Nullable ThreadFactory virtualThreads;
 
     /** A link starts its writer anew for every burst of frames, which is too often to create a thread of the system. */
     private final Executor reusedThreads = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_THREAD_MS.value(),
-            MILLISECONDS,
-            new SynchronousQueue<>(),
-            Threads.daemons(IDLE_NAME));
+            0, Integer.MAX_VALUE, REUSE_MS, MILLISECONDS, new SynchronousQueue<>(), Threads.daemons(IDLE_NAME));
 
     RuntimePlatform(boolean wantsVirtualThreads) {
         virtualThreads = wantsVirtualThreads ? findVirtualThreads() : null;

@@ -9,9 +9,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Value;
 import io.ibid.peer.Release;
-import java.io.IOException;
-import java.nio.file.FileStore;
-import java.nio.file.Files;
+import java.io.File;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -101,12 +99,11 @@ final class SystemInfo implements SystemCollection {
         rows.add("store", "fs_usage_replication", Value.of(bytes(directory.resolve("ditto_replication"))));
         rows.add("store", "fs_usage_attachment", Value.of(bytes(directory.resolve("ditto_attachments"))));
         rows.add("store", "fs_usage_auth", Value.of(bytes(directory.resolve("ditto_auth"))));
-        try {
-            FileStore device = Files.getFileStore(directory);
+        File device = directory.toFile(); // Android refuses Files.getFileStore
+        long totalBytes = device.getTotalSpace();
+        if (totalBytes > 0) {
             rows.add("store", "fs_device_available", Value.of(device.getUsableSpace()));
-            rows.add("store", "fs_device_total", Value.of(device.getTotalSpace()));
-        } catch (IOException e) {
-            LOG.debug("Cannot read the size of the disk that holds {}", directory, e);
+            rows.add("store", "fs_device_total", Value.of(totalBytes));
         }
     }
 

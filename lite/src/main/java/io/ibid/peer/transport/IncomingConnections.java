@@ -48,7 +48,7 @@ final class IncomingConnections {
     /** A pending handshake holds two threads. */
     private final int handshakesMax = Platform.current().hasVirtualThreads()
             ? PENDING_HANDSHAKES.intValue()
-            : Math.max(1, PENDING_HANDSHAKES.intValue() / 8);
+            : Math.max(1, PENDING_HANDSHAKES.intValue() / 4);
 
     private final Semaphore handshakes = new Semaphore(handshakesMax);
     private volatile BiConsumer<String, ConnectionFailure> rejectionListener = (address, failure) -> {};

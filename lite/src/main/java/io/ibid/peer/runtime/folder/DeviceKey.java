@@ -5,6 +5,7 @@ import io.ibid.core.env.Signatures;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.transport.tls.P256Signatures;
 import io.ibid.peer.transport.tls.PublicPoint;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,7 +16,6 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.Signature;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.ECGenParameterSpec;
@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
 public final class DeviceKey implements Signatures {
     static final String PRIVATE_FILE = "device_key";
     static final String PUBLIC_FILE = "device_key.pub";
-
-    /** Two numbers of 32 bytes. */
-    private static final String SIGNATURE = "SHA256withECDSAinP1363Format";
 
     private final Path directory;
     private final KeyPair pair;
@@ -145,10 +142,7 @@ public final class DeviceKey implements Signatures {
     @Override
     public byte[] sign(byte[] message) {
         try {
-            Signature signature = Signature.getInstance(SIGNATURE);
-            signature.initSign(pair.getPrivate());
-            signature.update(message);
-            return signature.sign();
+            return P256Signatures.sign(pair.getPrivate(), message);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("the device key cannot sign: " + e.getMessage(), e);
         }
@@ -157,10 +151,8 @@ public final class DeviceKey implements Signatures {
     @Override
     public boolean isSigned(PeerKey signer, byte[] message, byte[] signature) {
         try {
-            Signature check = Signature.getInstance(SIGNATURE);
-            check.initVerify(PublicPoint.key(signer.bytes(), (ECPublicKey) pair.getPublic()));
-            check.update(message);
-            return check.verify(signature);
+            return P256Signatures.verify(
+                    PublicPoint.key(signer.bytes(), (ECPublicKey) pair.getPublic()), message, signature);
         } catch (GeneralSecurityException | IbidException e) {
             return false; // neither a key nor a signature that anybody could have made
         }

@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
-import net.jpountz.lz4.LZ4Factory;
 import org.slf4j.Logger;
 
 /**
@@ -46,7 +45,6 @@ public final class SyncClasses {
     static Set<Class<?>> load() {
         Set<Class<?>> seen = new HashSet<>();
         try {
-            LZ4Factory.safeInstance();
             Queue<Class<?>> queue = new ArrayDeque<>(List.of(Session.class, Apply.class));
             for (Class<?> type = queue.poll(); type != null; type = queue.poll()) {
                 if (isFollowed(type) && seen.add(type)) {

@@ -4,26 +4,18 @@ import static io.ibid.core.threshold.TransportThreshold.LINK_COMPRESSION_MIN_BYT
 import static io.ibid.core.threshold.TransportThreshold.LINK_FRAME_BYTES;
 
 import java.util.Arrays;
-import net.jpountz.lz4.LZ4Compressor;
-import net.jpountz.lz4.LZ4Exception;
-import net.jpountz.lz4.LZ4Factory;
-import net.jpountz.lz4.LZ4SafeDecompressor;
 
 /**
  * Compresses and expands the messages of a frame. A frame is a channel byte, a byte of version (high four bits) and flags (low
  * four), then messages; with the flag {@link #LZ4} the messages are a varint of their size followed by one LZ4 block.
  *
- * <p>The pure Java codec: 35 us for 16 KiB against 11 us in native code, and in exchange nothing to unpack at start and no memory
- * access that hostile bytes could steer. Immutable.
+ * <p>Immutable.
  */
 final class FrameCodec {
     /** The channel byte and the byte of version and flags. */
     static final int PREFIX_BYTES = 2;
 
     private static final int LZ4 = 1;
-
-    private final LZ4Compressor compressor = LZ4Factory.safeInstance().fastCompressor();
-    private final LZ4SafeDecompressor decompressor = LZ4Factory.safeInstance().safeDecompressor();
 
     /** The frame with its messages compressed, or the same array when that does not make it shorter. */
     byte[] compress(byte[] frame) {
@@ -42,12 +34,8 @@ final class FrameCodec {
             }
             out[at++] = (byte) (rest | 0x80);
         }
-        try {
-            int compressed = compressor.compress(frame, PREFIX_BYTES, length, out, at, out.length - at - 1);
-            return Arrays.copyOf(out, at + compressed);
-        } catch (LZ4Exception doesNotShrink) {
-            return frame;
-        }
+        int end = Lz4Block.compress(frame, PREFIX_BYTES, out, at, out.length - 1);
+        return end == Lz4Block.FAILED ? frame : Arrays.copyOf(out, end);
     }
 
     /** The frame as its sender gave it to {@link #compress}. */
@@ -74,13 +62,13 @@ final class FrameCodec {
         byte[] out = new byte[PREFIX_BYTES + (int) length];
         out[0] = frame[0];
         out[1] = (byte) (frame[1] & ~LZ4);
-        try {
-            int expanded = decompressor.decompress(frame, at, frame.length - at, out, PREFIX_BYTES, (int) length);
-            if (expanded != length) {
-                throw new FrameException("a compressed frame declares " + length + " bytes and holds " + expanded);
-            }
-        } catch (LZ4Exception malformed) {
+        int end = Lz4Block.expand(frame, at, out, PREFIX_BYTES);
+        if (end == Lz4Block.FAILED) {
             throw new FrameException("a compressed frame is malformed");
+        }
+        if (end != out.length) {
+            throw new FrameException(
+                    "a compressed frame declares " + length + " bytes and holds " + (end - PREFIX_BYTES));
         }
         return out;
     }

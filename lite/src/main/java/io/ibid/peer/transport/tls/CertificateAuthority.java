@@ -9,7 +9,6 @@ import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.value.Sha256;
 import io.ibid.peer.disk.DurableFile;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +20,6 @@ import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.SecureRandom;
-import java.security.Signature;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
@@ -29,26 +27,7 @@ import java.security.spec.ECGenParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Collection;
-import java.util.Date;
 import java.util.List;
-import org.bouncycastle.asn1.ASN1ObjectIdentifier;
-import org.bouncycastle.asn1.DEROctetString;
-import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.asn1.x500.X500NameBuilder;
-import org.bouncycastle.asn1.x500.style.BCStyle;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.KeyPurposeId;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.cert.X509v3CertificateBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.operator.OperatorCreationException;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.bouncycastle.util.IPAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,7 +42,6 @@ public final class CertificateAuthority {
     /** RFC 5280's date for a certificate that does not expire. */
     static final Instant NEVER = Instant.parse("9999-12-31T23:59:59Z");
 
-    private static final int SERIAL_BITS = 127;
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private final String databaseId;
@@ -116,44 +94,33 @@ public final class CertificateAuthority {
     public static byte[] generate(String databaseId) {
         try {
             return create(databaseId).getBytes(StandardCharsets.US_ASCII);
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (GeneralSecurityException e) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND, "cannot create a certificate authority: " + e.getMessage(), e);
         }
     }
 
-    private static String create(String databaseId) throws IOException, GeneralSecurityException {
+    private static String create(String databaseId) throws GeneralSecurityException {
         // The random part tells the authorities of two servers with one database id apart in a trust store.
-        X500Name name = new X500NameBuilder()
-                .addRDN(BCStyle.O, databaseId)
-                .addRDN(BCStyle.CN, "Ibid CA " + Long.toHexString(RANDOM.nextLong()))
-                .build();
+        byte[] name = CertificateBuilder.name(databaseId, "Ibid CA " + Long.toHexString(RANDOM.nextLong()));
         return create(databaseId, name).encode();
     }
 
-    private static CertificateAuthority create(String databaseId, X500Name name)
-            throws IOException, GeneralSecurityException {
+    private static CertificateAuthority create(String databaseId, byte[] name) throws GeneralSecurityException {
         KeyPair pair = newKeyPair();
         return new CertificateAuthority(
-                databaseId, pair.getPrivate(), signed(authority(name, pair.getPublic()), pair.getPrivate()));
+                databaseId, pair.getPrivate(), authority(name, pair.getPublic()).sign(pair.getPrivate()));
     }
 
-    private static X509v3CertificateBuilder authority(X500Name name, PublicKey key)
-            throws IOException, GeneralSecurityException {
-        return builder(name, name, key, Instant.EPOCH, NEVER)
-                .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
-                .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.digitalSignature))
-                .addExtension(
-                        Extension.subjectKeyIdentifier,
-                        false,
-                        new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
+    private static CertificateBuilder authority(byte[] name, PublicKey key) throws GeneralSecurityException {
+        return new CertificateBuilder(name, name, key, Instant.EPOCH, NEVER).asAuthority();
     }
 
     /** An authority with a new key. It keeps the name, so that its {@link #crossCertify cross-certificate} does not count as an intermediate CA. */
     CertificateAuthority newSuccessor() {
         try {
             return create(databaseId, name());
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (GeneralSecurityException e) {
             throw failed("create its successor", e);
         }
     }
@@ -161,8 +128,10 @@ public final class CertificateAuthority {
     /** The certificate by which a TLS client that trusts only this authority accepts the successor. */
     X509Certificate crossCertify(CertificateAuthority successor) {
         try {
-            return signed(withKeyIdentifier(authority(name(), successor.certificate.getPublicKey())), privateKey);
-        } catch (IOException | GeneralSecurityException e) {
+            return authority(name(), successor.certificate.getPublicKey())
+                    .authorityKey(certificate.getPublicKey())
+                    .sign(privateKey);
+        } catch (GeneralSecurityException e) {
             throw failed("certify its successor", e);
         }
     }
@@ -201,10 +170,7 @@ public final class CertificateAuthority {
     /** Signs a revocation or an attestation, so that {@link io.ibid.core.env.Signatures#isSigned} accepts it for {@link #publicKey}. */
     public byte[] sign(byte[] message) {
         try {
-            Signature signature = Signature.getInstance("SHA256withECDSAinP1363Format");
-            signature.initSign(privateKey);
-            signature.update(message);
-            return signature.sign();
+            return P256Signatures.sign(privateKey, message);
         } catch (GeneralSecurityException e) {
             throw failed("sign", e);
         }
@@ -232,30 +198,21 @@ public final class CertificateAuthority {
         ECPublicKey key = PublicPoint.key(peer.bytes(), (ECPublicKey) certificate.getPublicKey());
         Instant from = Instant.ofEpochMilli(grant.issuedAtMs());
         Instant until = Instant.ofEpochMilli(Math.min(grant.expiresAtMs(), NEVER.toEpochMilli()));
-        X500Name subject = new X500NameBuilder()
-                .addRDN(BCStyle.O, databaseId)
-                .addRDN(BCStyle.CN, peer.toString())
-                .build();
+        byte[] subject = CertificateBuilder.name(databaseId, peer.toString());
+        byte[] attestation =
+                Attestation.sign(peer, grant, this::sign).signature().bytes();
         try {
-            X509v3CertificateBuilder builder = leaf(subject, key, from, until, KeyPurposeId.id_kp_clientAuth)
-                    .addExtension(
-                            new ASN1ObjectIdentifier(PeerCredential.GRANT_HASH_OID),
-                            false,
-                            new DEROctetString(Sha256.digest().digest(encoded)))
-                    .addExtension(
-                            new ASN1ObjectIdentifier(PeerCredential.ATTESTATION_OID),
-                            false,
-                            new DEROctetString(Attestation.sign(peer, grant, this::sign)
-                                    .signature()
-                                    .bytes()));
+            CertificateBuilder builder = leaf(subject, key, from, until, CertificateBuilder.CLIENT_AUTH)
+                    .extension(
+                            PeerCredential.GRANT_HASH_OID,
+                            Der.element(Der.OCTET_STRING, Sha256.digest().digest(encoded)))
+                    .extension(PeerCredential.ATTESTATION_OID, Der.element(Der.OCTET_STRING, attestation));
             if (successor != null) {
-                builder.addExtension(
-                        new ASN1ObjectIdentifier(PeerCredential.SUCCESSOR_OID),
-                        false,
-                        successor.certificate().getEncoded());
+                builder.extension(
+                        PeerCredential.SUCCESSOR_OID, successor.certificate().getEncoded());
             }
-            return new PeerCredential(signed(builder, privateKey), grant, certificate, successor);
-        } catch (IOException | GeneralSecurityException e) {
+            return new PeerCredential(builder.sign(privateKey), grant, certificate, successor);
+        } catch (GeneralSecurityException e) {
             throw failed("issue a certificate for " + peer, e);
         }
     }
@@ -266,60 +223,27 @@ public final class CertificateAuthority {
      * @param hosts the DNS names and IP addresses that clients use, at least one
      */
     public HostCertificate issueForHosts(Collection<String> hosts, Instant from, Instant until) {
-        GeneralName[] names = hosts.stream()
-                .map(host ->
-                        new GeneralName(IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
-                .toArray(GeneralName[]::new);
-        X500Name subject =
-                new X500NameBuilder().addRDN(BCStyle.CN, "Ibid server").build();
+        byte[] subject = CertificateBuilder.name("Ibid server");
         try {
             KeyPair pair = newKeyPair();
-            X509Certificate issued = signed(
-                    leaf(subject, pair.getPublic(), from, until, KeyPurposeId.id_kp_serverAuth)
-                            .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names)),
-                    privateKey);
+            X509Certificate issued = leaf(subject, pair.getPublic(), from, until, CertificateBuilder.SERVER_AUTH)
+                    .hosts(hosts)
+                    .sign(privateKey);
             return new HostCertificate(pair.getPrivate(), List.of(issued, certificate));
         } catch (IOException | GeneralSecurityException e) {
             throw failed("issue a certificate for " + hosts, e);
         }
     }
 
-    private X509v3CertificateBuilder leaf(
-            X500Name subject, PublicKey key, Instant from, Instant until, KeyPurposeId purpose)
-            throws IOException, GeneralSecurityException {
-        return withKeyIdentifier(builder(name(), subject, key, from, until))
-                .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
-                .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
-                .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(purpose));
+    private CertificateBuilder leaf(byte[] subject, PublicKey key, Instant from, Instant until, String purpose)
+            throws GeneralSecurityException {
+        return new CertificateBuilder(name(), subject, key, from, until)
+                .authorityKey(certificate.getPublicKey())
+                .asEndEntity(purpose);
     }
 
-    private X500Name name() {
-        return X500Name.getInstance(certificate.getSubjectX500Principal().getEncoded());
-    }
-
-    private X509v3CertificateBuilder withKeyIdentifier(X509v3CertificateBuilder builder)
-            throws IOException, GeneralSecurityException {
-        return builder.addExtension(
-                Extension.authorityKeyIdentifier,
-                false,
-                new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate.getPublicKey()));
-    }
-
-    @SuppressWarnings("JavaUtilDate") // Bouncy Castle takes dates
-    static X509v3CertificateBuilder builder(
-            X500Name issuer, X500Name subject, PublicKey key, Instant from, Instant until) {
-        return new JcaX509v3CertificateBuilder(
-                issuer, new BigInteger(SERIAL_BITS, RANDOM), Date.from(from), Date.from(until), subject, key);
-    }
-
-    static X509Certificate signed(X509v3CertificateBuilder builder, PrivateKey signer)
-            throws IOException, GeneralSecurityException {
-        try {
-            return Pem.certificate(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(signer))
-                    .getEncoded());
-        } catch (OperatorCreationException e) {
-            throw new GeneralSecurityException(e.getMessage(), e);
-        }
+    private byte[] name() {
+        return certificate.getSubjectX500Principal().getEncoded();
     }
 
     public static KeyPair newKeyPair() throws GeneralSecurityException {

@@ -7,6 +7,7 @@ import io.ibid.core.env.Signatures;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
+import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -14,7 +15,6 @@ import java.security.interfaces.ECPublicKey;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import org.bouncycastle.asn1.ASN1OctetString;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -81,8 +81,7 @@ public record PeerCredential(
         if (extension == null) {
             return null;
         }
-        X509Certificate enclosed =
-                Pem.certificate(ASN1OctetString.getInstance(extension).getOctets());
+        X509Certificate enclosed = Pem.certificate(Der.readContent(ByteBuffer.wrap(extension)));
         if (!enclosed.getPublicKey().equals(outer.getPublicKey())) {
             throw new CertificateException("the enclosed certificate belongs to another peer");
         }

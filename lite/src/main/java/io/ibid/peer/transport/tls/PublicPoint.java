@@ -4,6 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.interfaces.ECPrivateKey;
 import java.security.interfaces.ECPublicKey;
@@ -12,9 +13,8 @@ import java.security.spec.ECParameterSpec;
 import java.security.spec.ECPoint;
 import java.security.spec.ECPublicKeySpec;
 import java.security.spec.EllipticCurve;
-import org.bouncycastle.asn1.x9.X9ECParameters;
-import org.bouncycastle.crypto.ec.CustomNamedCurves;
-import org.bouncycastle.math.ec.FixedPointCombMultiplier;
+import java.util.Arrays;
+import javax.crypto.KeyAgreement;
 
 /** Public keys on the curve P-256 as the 33 bytes that name a peer: SEC 1, compressed. */
 public final class PublicPoint {
@@ -24,19 +24,6 @@ public final class PublicPoint {
     private static final int COORDINATE_BYTES = BYTES - 1;
 
     private PublicPoint() {}
-
-    /** A class of its own, because loading the first class of Bouncy Castle verifies the signature of its jar, which is slow. */
-    private static final class Curve {
-        private static final X9ECParameters P256 = CustomNamedCurves.getByName("secp256r1");
-
-        static ECPoint timesGenerator(BigInteger factor) {
-            org.bouncycastle.math.ec.ECPoint product =
-                    new FixedPointCombMultiplier().multiply(P256.getG(), factor).normalize();
-            return new ECPoint(
-                    product.getAffineXCoord().toBigInteger(),
-                    product.getAffineYCoord().toBigInteger());
-        }
-    }
 
     public static byte[] of(ECPublicKey key) {
         BigInteger x = key.getW().getAffineX();
@@ -67,7 +54,7 @@ public final class PublicPoint {
             throw new IllegalArgumentException("not a compressed point");
         }
         BigInteger p = prime(curve);
-        BigInteger x = new BigInteger(1, point, 1, COORDINATE_BYTES);
+        BigInteger x = new BigInteger(1, Arrays.copyOfRange(point, 1, BYTES));
         BigInteger square = ySquared(curve, x);
         BigInteger y = square.modPow(p.add(BigInteger.ONE).shiftRight(2), p);
         if (x.compareTo(p) >= 0 || !y.pow(2).mod(p).equals(square)) {
@@ -91,9 +78,27 @@ public final class PublicPoint {
         return w.getAffineY().pow(2).mod(prime(curve)).equals(ySquared(curve, w.getAffineX()));
     }
 
-    /** The public key that belongs to a private one. */
+    /**
+     * The public key that belongs to a private one. The platform has no call for that, but ECDH with the curve's generator gives its x
+     * coordinate, and a signature tells which of the two points with that coordinate it is.
+     */
     public static ECPublicKey key(ECPrivateKey key) throws GeneralSecurityException {
-        return key(Curve.timesGenerator(key.getS()), key.getParams());
+        ECParameterSpec parameters = key.getParams();
+        if (key.getS().signum() <= 0 || key.getS().compareTo(parameters.getOrder()) >= 0) {
+            throw new InvalidKeyException("the private key is outside the curve's range");
+        }
+        KeyAgreement agreement = KeyAgreement.getInstance("ECDH");
+        agreement.init(key);
+        agreement.doPhase(key(parameters.getGenerator(), parameters), true);
+        byte[] point = new byte[BYTES];
+        System.arraycopy(agreement.generateSecret(), 0, point, 1, COORDINATE_BYTES);
+        point[0] = 2;
+        ECPublicKey even = key(decompress(point, parameters.getCurve()), parameters);
+        if (P256Signatures.verify(even, point, P256Signatures.sign(key, point))) {
+            return even;
+        }
+        point[0] = 3;
+        return key(decompress(point, parameters.getCurve()), parameters);
     }
 
     private static ECPublicKey key(ECPoint w, ECParameterSpec parameters) throws GeneralSecurityException {

@@ -3,7 +3,6 @@ package io.ibid.peer.transport.tls;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Sha256;
-import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -15,7 +14,6 @@ import java.security.interfaces.ECPublicKey;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Base64;
-import org.bouncycastle.asn1.x500.X500Name;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -76,15 +74,14 @@ public final class SharedKey {
     /** Certifies a device key. The certificate is valid for ever, since a device whose clock is wrong must find its group too. */
     X509Certificate certify(PublicKey device, String peerKey) {
         try {
-            return CertificateAuthority.signed(
-                    CertificateAuthority.builder(
-                            new X500Name("CN=ibid shared key"),
-                            new X500Name("CN=" + peerKey),
+            return new CertificateBuilder(
+                            CertificateBuilder.name("ibid shared key"),
+                            CertificateBuilder.name(peerKey),
                             device,
                             Instant.EPOCH,
-                            CertificateAuthority.NEVER),
-                    privateKey);
-        } catch (GeneralSecurityException | IOException e) {
+                            CertificateAuthority.NEVER)
+                    .sign(privateKey);
+        } catch (GeneralSecurityException e) {
             throw new IbidException(
                     ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
                     "cannot create the certificate of this device: " + e.getMessage(),

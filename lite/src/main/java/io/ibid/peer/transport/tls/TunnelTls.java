@@ -5,7 +5,6 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.peer.transport.tls.TunnelSession.Trust;
-import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
@@ -14,7 +13,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
-import org.bouncycastle.asn1.x500.X500Name;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,13 +87,11 @@ public final class TunnelTls implements TunnelSecurity {
     }
 
     private X509Certificate selfSigned() {
-        X500Name name = new X500Name("CN=" + peerKey);
+        byte[] name = CertificateBuilder.name(peerKey);
         try {
-            return CertificateAuthority.signed(
-                    CertificateAuthority.builder(
-                            name, name, device.getPublic(), Instant.EPOCH, CertificateAuthority.NEVER),
-                    device.getPrivate());
-        } catch (GeneralSecurityException | IOException e) {
+            return new CertificateBuilder(name, name, device.getPublic(), Instant.EPOCH, CertificateAuthority.NEVER)
+                    .sign(device.getPrivate());
+        } catch (GeneralSecurityException e) {
             throw new IbidException(
                     ErrorCode.TRANSPORT_IDENTITY_REQUIRED,
                     "cannot create the certificate of this device: " + e.getMessage(),

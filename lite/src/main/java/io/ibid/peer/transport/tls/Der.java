@@ -1,0 +1,89 @@
+package io.ibid.peer.transport.tls;
+
+import java.io.ByteArrayOutputStream;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+
+/** The part of ASN.1's distinguished encoding (X.690) that Ibid's certificates and signatures need. The platform parses certificates. */
+final class Der {
+    static final int BOOLEAN = 0x01;
+    static final int INTEGER = 0x02;
+    static final int BIT_STRING = 0x03;
+    static final int OCTET_STRING = 0x04;
+    static final int UTF8_STRING = 0x0c;
+    static final int SEQUENCE = 0x30;
+    static final int SET = 0x31;
+
+    private static final int OBJECT_IDENTIFIER = 0x06;
+    private static final int UTC_TIME = 0x17;
+    private static final int GENERALIZED_TIME = 0x18;
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    private Der() {}
+
+    static byte[] element(int tag, byte[]... contents) {
+        int length = 0;
+        for (byte[] content : contents) {
+            length += content.length;
+        }
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(tag);
+        int lengthBytes = length < 0x80 ? 0 : Integer.BYTES - Integer.numberOfLeadingZeros(length) / 8;
+        out.write(lengthBytes == 0 ? length : 0x80 | lengthBytes);
+        for (int i = lengthBytes - 1; i >= 0; i--) {
+            out.write(length >>> (8 * i));
+        }
+        for (byte[] content : contents) {
+            out.write(content, 0, content.length);
+        }
+        return out.toByteArray();
+    }
+
+    static byte[] sequence(byte[]... elements) {
+        return element(SEQUENCE, elements);
+    }
+
+    static byte[] integer(BigInteger value) {
+        return element(INTEGER, value.toByteArray());
+    }
+
+    static byte[] oid(String dotted) {
+        String[] arcs = dotted.split("\\.", -1);
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        out.write(40 * Integer.parseInt(arcs[0]) + Integer.parseInt(arcs[1]));
+        for (int i = 2; i < arcs.length; i++) {
+            BigInteger arc = new BigInteger(arcs[i]);
+            for (int shift = Math.max(0, arc.bitLength() - 1) / 7 * 7; shift >= 0; shift -= 7) {
+                out.write((arc.shiftRight(shift).intValue() & 0x7f) | (shift == 0 ? 0 : 0x80));
+            }
+        }
+        return element(OBJECT_IDENTIFIER, out.toByteArray());
+    }
+
+    /** RFC 5280 demands two digits for the years from 1950 to 2049, and four for the others. */
+    static byte[] time(Instant instant) {
+        int year = instant.atOffset(ZoneOffset.UTC).getYear();
+        boolean isShort = year >= 1950 && year < 2050;
+        String text = TIME.format(instant).substring(isShort ? 2 : 0);
+        return element(isShort ? UTC_TIME : GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** Returns the content of the next element. The input must be an encoding that the platform has made, and so well-formed. */
+    static byte[] readContent(ByteBuffer in) {
+        in.get();
+        int first = in.get() & 0xff;
+        int length = first < 0x80 ? first : 0;
+        for (int i = 0x80; i < first; i++) {
+            length = length << 8 | (in.get() & 0xff);
+        }
+        byte[] content = new byte[length];
+        in.get(content);
+        return content;
+    }
+}
