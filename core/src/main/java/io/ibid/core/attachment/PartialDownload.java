@@ -43,11 +43,16 @@ final class PartialDownload implements AutoCloseable {
         BlobTable.Head head = new BlobTable.Head(length, root, false);
         PartialDownload download =
                 new PartialDownload(id, length, root, head.isFile() ? blobs.partial(id.toString()) : null);
-        download.resume(table);
+        try {
+            download.resume(table);
+        } catch (RuntimeException failure) {
+            download.close();
+            throw failure;
+        }
         return download;
     }
 
-    /** What was saved is true only if the file or the row still has it. */
+    /** Takes over the saved chunks that match their hashes. The file may have been lost, cut or damaged since the checkpoint. */
     private void resume(BlobTable table) {
         byte[] bits = table.present(id);
         byte[] small = file == null && bits != null ? table.content(id) : memory;
@@ -64,11 +69,17 @@ final class PartialDownload implements AutoCloseable {
         }
         long length = file == null ? memory.length : file.length();
         BitSet saved = BitSet.valueOf(bits);
+        TreeHash hash = new TreeHash();
+        byte[] buffer = new byte[Shape.CHUNK_BYTES];
         for (int chunk = saved.nextSetBit(0);
                 chunk >= 0 && chunk < shape.chunks();
                 chunk = saved.nextSetBit(chunk + 1)) {
             if (leaves.has(Shape.page(chunk)) && Shape.offset(chunk) + shape.chunkBytes(chunk) <= length) {
-                arrived(chunk);
+                read(chunk, buffer);
+                int chunkBytes = shape.chunkBytes(chunk);
+                if (leaves.isChunk(hash, chunk, buffer, buffer.length - chunkBytes, chunkBytes)) {
+                    arrived(chunk);
+                }
             }
         }
     }
