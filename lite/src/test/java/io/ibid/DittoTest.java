@@ -242,6 +242,7 @@ class DittoTest {
     }
 
     @Test
+    @Tag("slow")
     void an_instance_that_connects_to_a_server_works_locally_and_says_what_start_lacks() throws Exception {
         DittoConfig.Connect server = new DittoConfig.Connect.Server("https://127.0.0.1:1");
         try (Ditto other = DittoFactory.create(config().connect(server)

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Holds the core to its design: who may import whom, and nothing that would make two runs of one seed differ. The simulator is
  * only worth something as long as these hold, because it replays the core and nothing else.
  */
+@Tag("slow")
 class CoreArchitectureTest {
     private static final String ROOT = "io.ibid.core.";
 

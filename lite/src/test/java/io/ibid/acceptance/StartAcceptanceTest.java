@@ -118,6 +118,7 @@ class StartAcceptanceTest extends OneInstance {
     }
 
     @Test
+    @Tag("slow")
     void an_address_that_cannot_be_reached_shows_as_a_condition_until_it_can() throws Exception {
         Ditto other = peers.open("b");
         ditto.sync.start();

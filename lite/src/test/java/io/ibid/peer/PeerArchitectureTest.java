@@ -10,9 +10,11 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.ibid.DittoBlockingStore;
 import io.ibid.legacy.LegacyStore;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The peer executes what the core decides: each effect has one package, and nothing below knows the public API. */
+@Tag("slow")
 class PeerArchitectureTest {
     private static final Pattern SOCKETS =
             Pattern.compile("java\\.net\\.(http\\..*|.*Socket(?!Address).*|HttpURLConnection)"

@@ -73,6 +73,7 @@ class GuidePatternsTest {
     }
 
     @Test
+    @Tag("slow")
     @SuppressWarnings({"CatchAndPrintStackTrace", "EmptyCatch"})
     void sync_scopes_are_set_before_start() {
         Map<String, String> syncScopes = new HashMap<>();

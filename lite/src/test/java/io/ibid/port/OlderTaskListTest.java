@@ -145,6 +145,7 @@ class OlderTaskListTest {
     }
 
     @Test
+    @Tag("slow")
     void other_identities_open_a_database_too() {
         DittoDependencies dependencies = new DefaultDittoDependencies(directory);
         for (DittoIdentity identity : List.of(

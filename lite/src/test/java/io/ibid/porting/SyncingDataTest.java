@@ -107,6 +107,7 @@ class SyncingDataTest {
     }
 
     @Test
+    @Tag("slow")
     void several_subscriptions_are_kept_as_properties_or_in_a_list() throws Exception {
         DittoSubscription subscribeA =
                 ditto.collection("cars").find("color == 'red'").subscribe();

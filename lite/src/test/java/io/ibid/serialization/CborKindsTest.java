@@ -188,6 +188,7 @@ class CborKindsTest {
     }
 
     @Test
+    @Tag("slow")
     void records_and_beans_become_dictionaries_and_back() throws Exception {
         Car car = new Car("Toyota", null, List.of("a"), new Engine(90, new byte[] {1, 2}));
         DittoCborSerializable.Dictionary value = DittoCborSerializable.from(car).asDictionary();

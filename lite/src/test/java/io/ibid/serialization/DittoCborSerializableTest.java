@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DittoCborSerializableTest {
@@ -143,6 +144,7 @@ class DittoCborSerializableTest {
     }
 
     @Test
+    @Tag("slow")
     void what_is_no_value_is_refused_by_name() {
         assertThatThrownBy(() -> DittoCborSerializable.from(new Object()))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -83,6 +83,7 @@ class AbsenceTest extends SessionFixture {
 
     /** More than ten times as many documents as the remote peer has are no reason to leave out which. */
     @Test
+    @Tag("slow")
     void a_collection_that_was_emptied_and_forgotten_is_offered_to_who_may_know_better() {
         connect();
         SimulatedPeer friend = lab.peer(false);

@@ -140,6 +140,7 @@ class AttachmentTest {
     }
 
     @Test
+    @Tag("slow")
     void cut_links_cost_little_and_it_goes_on_where_it_was() {
         SimulatedPeer has = scenario.peer();
         SimulatedPeer wants = scenario.peer(has);

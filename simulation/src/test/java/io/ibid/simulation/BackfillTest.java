@@ -11,6 +11,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Long first backfills: they break off and continue, and may be shown as they come. */
@@ -114,6 +115,7 @@ class BackfillTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void a_long_backfill_may_be_shown_as_it_comes() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();
@@ -128,6 +130,7 @@ class BackfillTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void what_was_shown_need_not_come_again_after_a_restart() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();
@@ -143,6 +146,7 @@ class BackfillTest extends SessionFixture {
 
     /** It shows things without what they depend on: nobody may learn of them from it. */
     @Test
+    @Tag("slow")
     void who_shows_a_part_of_a_backfill_tells_others_only_when_it_has_ended() {
         lab = Lab.showing(1_000_000);
         serverWithBikes();
@@ -160,6 +164,7 @@ class BackfillTest extends SessionFixture {
 
     /** The sender has passed a document that a scope kept back then. */
     @Test
+    @Tag("slow")
     void a_scope_that_opens_while_a_backfill_is_broken_off_keeps_nothing_back() {
         assertThat(hasBoat()).isTrue();
         try (Tuning.Scope broken = Ablation.TAGCUT.install()) {
@@ -225,6 +230,7 @@ class BackfillTest extends SessionFixture {
 
     /** What was shown too early does not fit, and the CUT that ends the backfill comes before that is known. */
     @Test
+    @Tag("slow")
     void what_cannot_be_shown_early_is_a_part_of_the_backfill_all_the_same() {
         for (int count = 1; count < 60; count++) {
             assertThat(isPaintedInAnyCase(count)).as("%s cars", count).isTrue();

@@ -115,6 +115,7 @@ class ForgettingTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void a_device_that_keeps_them_for_ever_does_so_until_it_meets_a_server_that_does_not() {
         device = lab.peer(false);
         lab.start(device, List.of(), CARS);

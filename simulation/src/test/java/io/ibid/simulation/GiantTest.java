@@ -8,6 +8,7 @@ import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A document may grow beyond what one entry can carry: many devices write the same field offline, and all of it is kept. */
@@ -44,6 +45,7 @@ class GiantTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void the_remote_peer_is_led_past_it_only_when_a_crash_cannot_make_the_sender_forget_that() {
         lab.sent.clear();
         for (int i = 0; i < 2_000; i++) { // they keep the note waiting
@@ -63,6 +65,7 @@ class GiantTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void a_document_that_is_too_large_to_be_sent_holds_up_nothing_else_and_comes_when_it_has_shrunk() {
         lab.write(server, t -> Lab.insert(t, "cars", "other", "x", 2));
         lab.run(2_000);

@@ -124,6 +124,7 @@ class LanesTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void a_small_query_waits_for_one_that_was_complete_before_the_token_was_dropped() {
         try (Tuning.Scope scope =
                 Tuning.production().with(SyncThreshold.RESUME_EVICTIONS, 10).install()) {

@@ -324,6 +324,7 @@ class ResumeTest extends SessionFixture {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(booleans = {true, false})
     void a_peer_of_an_earlier_release_is_sent_nothing_that_it_does_not_know(boolean isUpload) {
         meetAndPart(CARS);

@@ -68,6 +68,7 @@ class SimulationRunTest {
 
     /** Byte for byte, the numbers of commits and the times included. */
     @Test
+    @Tag("slow")
     void a_trace_is_repeated() {
         List<String> one = new ArrayList<>();
         List<String> other = new ArrayList<>();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What has arrived and is not whole yet takes bounded room, however many remote peers send it. */
@@ -74,6 +75,7 @@ class StagingTest extends SessionFixture {
 
     /** Two transactions of 8 MB, each 160 seconds in flight, and room for one. */
     @Test
+    @Tag("slow")
     void a_remote_peer_whose_changes_do_not_end_while_there_is_no_room_gives_way_to_the_others() {
         lab = Lab.slow(50_000);
         connectSenders(2, 8_500_000);

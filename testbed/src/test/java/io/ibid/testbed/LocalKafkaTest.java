@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ class LocalKafkaTest {
     }
 
     @Test
+    @Tag("slow")
     void a_broker_that_exits_is_reported_with_its_cause() {
         assertThatThrownBy(() -> LocalKafka.open(folder, 1, null, NO_JARS).start())
                 .hasMessageContainingAll("broker 1 exited before it was ready", "ClassNotFoundException", "output.log");

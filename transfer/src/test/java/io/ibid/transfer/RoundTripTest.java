@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +22,7 @@ class RoundTripTest {
     private Path folder;
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(strings = {"f.json", "f.jsonl.gz", "f.csv", "f.tsv"})
     void plain_documents_come_back_from_every_format(String name) {
         try (TestDatabase db = new TestDatabase(folder)) {

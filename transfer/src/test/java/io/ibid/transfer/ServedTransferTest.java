@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -137,6 +138,7 @@ class ServedTransferTest {
     }
 
     @Test
+    @Tag("slow")
     void the_response_names_unused_ids_and_numbers_and_parameters_use_them() throws Exception {
         String table = "sku,score\na,11\n";
         assertThat(send("import?collection=stock&dry-run", table))

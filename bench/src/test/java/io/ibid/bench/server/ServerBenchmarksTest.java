@@ -63,6 +63,7 @@ final class ServerBenchmarksTest {
     }
 
     @Test
+    @Tag("slow")
     void writes_report_throughput_and_latency_beside_group_commit() throws IOException, InterruptedException {
         List<Measurement> lines = new WritesBenchmark("writes", TURN).run(Settings.trial(folder));
 

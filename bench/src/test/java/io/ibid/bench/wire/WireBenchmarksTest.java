@@ -39,6 +39,7 @@ class WireBenchmarksTest {
     }
 
     @Test
+    @Tag("slow")
     void an_update_costs_more_than_its_value_and_less_than_a_document() throws Exception {
         assertThat(value(new OneFieldBenchmark("wire/test", 2))).isBetween(10.0, 200.0);
     }
@@ -73,6 +74,7 @@ class WireBenchmarksTest {
     }
 
     @Test
+    @Tag("slow")
     void more_hops_take_longer_than_one() throws Exception {
         assertThat(new HopsBenchmark("wire/test", 3, 3, 10)
                         .run(settings())

@@ -259,6 +259,7 @@ class PromptTest {
     }
 
     @Test
+    @Tag("slow")
     void warnings_stand_below_the_result() throws Exception {
         try (Typist typist = Typist.at("xterm-256color", 100, client, null)) {
             typist.enter("SELECT * FROM cars USE IDS 1.5");

@@ -228,6 +228,7 @@ class DeltaCodecTest {
     }
 
     @Test
+    @Tag("slow")
     void whatever_passes_the_checks_can_be_merged_read_and_edited() {
         Random random = new Random(5);
         int accepted = 0;

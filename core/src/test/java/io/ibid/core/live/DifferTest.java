@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DifferTest {
@@ -77,6 +78,7 @@ class DifferTest {
     }
 
     @Test
+    @Tag("slow")
     void applying_the_difference_to_the_old_list_gives_the_new_one() {
         Random random = new Random(1);
         int moves = 0;

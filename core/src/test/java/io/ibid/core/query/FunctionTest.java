@@ -7,6 +7,7 @@ import io.ibid.core.query.function.Function;
 import io.ibid.core.query.function.Functions;
 import io.ibid.core.query.syntax.QueryException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Every function, its odd arguments included. */
@@ -256,6 +257,7 @@ class FunctionTest {
     }
 
     @Test
+    @Tag("slow")
     void no_function_fails_on_any_values() {
         List<String> values = List.of(
                 "NULL",

@@ -58,6 +58,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void the_arguments_of_a_statement_take_sixteen_mebibytes_at_most() {
         Statement statement = Statement.prepare("SELECT :a AS a", StatementOptions.FLEXIBLE);
         int overhead = "a".length() + 7; // heads of the map and of both texts
@@ -226,6 +227,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void conditions_with_thousands_of_parts_are_planned_in_no_time() {
         dql.run("CREATE INDEX n ON c (n)");
         for (String condition : List.of(
@@ -291,6 +293,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("slow")
     void a_condition_of_another_peer_cannot_keep_this_one_busy() {
         String range = "date_range(0, 10000, 'ms', 1)";
         SubscriptionQuery query = SubscriptionQuery.prepare(

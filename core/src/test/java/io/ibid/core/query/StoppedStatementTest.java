@@ -11,6 +11,7 @@ import io.ibid.core.query.expression.Limits;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -82,6 +83,7 @@ class StoppedStatementTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(
             strings = {
                 "SELECT * FROM c USE INDEX '' WHERE n >= 0",

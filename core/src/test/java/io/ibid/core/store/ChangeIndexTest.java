@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ChangeIndexTest {
@@ -30,6 +31,7 @@ class ChangeIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void each_document_stands_in_the_index_once_at_its_newest_change() {
         for (int seed = 0; seed < 30; seed++) {
             Workload workload = new Workload(seed);
@@ -108,6 +110,7 @@ class ChangeIndexTest {
     }
 
     @Test
+    @Tag("slow")
     void moving_an_entry_thousands_of_times_leaves_one() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\",\"n\":0}");

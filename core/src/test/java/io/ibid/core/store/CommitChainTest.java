@@ -8,11 +8,13 @@ import io.ibid.core.store.read.Published;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class CommitChainTest {
 
     @Test
+    @Tag("slow")
     void every_commit_keeps_four_bytes_of_its_link_across_folded_blocks() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\",\"n\":0}");

@@ -25,6 +25,7 @@ import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** EVICT, what it leaves, and the rule that no actor writes below its own events. */
@@ -84,6 +85,7 @@ class EvictionTest {
     }
 
     @Test
+    @Tag("slow")
     void rewriting_many_evicted_documents_in_one_transaction_takes_one_new_actor() {
         try (TestStore store = new TestStore(1)) {
             List<String> ids = IntStream.range(0, 2_000).mapToObj(i -> "d" + i).toList();
@@ -182,6 +184,7 @@ class EvictionTest {
     }
 
     @Test
+    @Tag("slow")
     void too_many_stubs_start_a_new_epoch_instead() {
         try (TestStore store = new TestStore(1)) {
             store.transact(tx -> {

@@ -30,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The events of change feeds, their retention, and what the check and a salvage do with them. */
@@ -124,6 +125,7 @@ class FeedTest {
     }
 
     @Test
+    @Tag("slow")
     void without_delivery_the_events_on_disk_stay_within_the_retention() {
         long retentionBytes = 10_000;
         create(null, retentionBytes, false);

@@ -19,6 +19,7 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Documents that an index does not have in order are sorted beside it: all of them, at a bounded cost. */
@@ -42,6 +43,7 @@ public class IndexSortTest {
     }
 
     @Test
+    @Tag("slow")
     void keys_that_do_not_fit_into_memory_take_more_scans_and_leave_nothing_reserved() {
         fill(2_000, i -> "\"s\":\"" + ALIKE + (10_000 + i) + "\"");
         Steps ample = new Steps(1 << 30);
@@ -78,6 +80,7 @@ public class IndexSortTest {
 
     /** Scans remember the written entries that they have skipped; rollbacks, long values and other spans must not confuse them. */
     @Test
+    @Tag("slow")
     void a_transaction_that_drains_an_index_reads_what_a_scan_reads() {
         Random random = new Random(1);
         fill(

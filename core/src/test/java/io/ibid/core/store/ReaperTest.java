@@ -13,6 +13,7 @@ import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Forgetting: what goes, when, and what must stay. Every test ends with an integrity check. */
@@ -184,6 +185,7 @@ class ReaperTest {
     }
 
     @Test
+    @Tag("slow")
     void old_blocks_of_the_commit_chain_go_and_newer_commits_can_still_be_checked() {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\",\"a\":0}");

@@ -29,6 +29,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A rebuild derives what the store itself would have written, and makes a sound store of any remains. */
@@ -122,6 +123,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("slow")
     void whichever_entries_are_lost_or_cut_short_the_result_is_sound() {
         for (int seed = 0; seed < 20; seed++) {
             Random random = new Random(seed);

@@ -33,6 +33,7 @@ import io.ibid.core.store.record.StoreId;
 import java.util.List;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -213,6 +214,7 @@ class RetainedDocumentsTest {
 
     /** The witness is a remote peer that gets every committed state at once: the store must be able to give it as much at the end. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(booleans = {false, true})
     void random_transactions_lose_no_event(boolean spills) {
         if (spills) {

@@ -13,6 +13,7 @@ import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Statements on the real store: what they mean for typed fields, in both modes. */
@@ -90,6 +91,7 @@ class StatementTest {
     }
 
     @Test
+    @Tag("slow")
     void writes_to_maps_merge() {
         start("{'a':1,'b':2}");
         run("UPDATE c SET obj.a = 10");
@@ -150,6 +152,7 @@ class StatementTest {
     }
 
     @Test
+    @Tag("slow")
     void a_statement_sees_its_transaction_and_every_row_once() {
         StringBuilder documents = new StringBuilder();
         for (int i = 0; i < 500; i++) {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 import java.util.random.RandomGeneratorFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The store against models that are simple enough to be right. */
@@ -30,6 +31,7 @@ class StoreModelTest {
 
     /** Registers only, so that a map of JSON documents is a model. */
     @Test
+    @Tag("slow")
     void a_store_is_a_map_of_documents_through_restarts() {
         for (int seed = 0; seed < 40; seed++) {
             RandomGenerator random =
@@ -109,6 +111,7 @@ class StoreModelTest {
 
     /** Three stores write everything there is and exchange units by commit, with restarts between: equal vectors, equal documents. */
     @Test
+    @Tag("slow")
     void stores_that_exchange_units_agree_in_the_end() {
         for (int seed = 0; seed < 40; seed++) {
             Workload workload = new Workload(seed);

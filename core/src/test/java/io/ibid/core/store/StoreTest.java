@@ -34,6 +34,7 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Opening, commits, what is published when. */
@@ -105,6 +106,7 @@ class StoreTest {
     }
 
     @Test
+    @Tag("slow")
     void under_another_device_key_the_store_is_a_copy_with_an_id_and_an_actor_of_its_own() {
         MemoryStorage storage = new MemoryStorage();
         TestStore original = new TestStore(1, storage);

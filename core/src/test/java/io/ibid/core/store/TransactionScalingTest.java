@@ -54,6 +54,7 @@ class TransactionScalingTest {
     }
 
     @Test
+    @Tag("slow")
     void updates_of_one_document_in_many_transactions() {
         Statement statement = prepare("UPDATE cars APPLY c INCREMENT BY 1 SET n = n + 1, m.x = :i WHERE _id = 0");
         assertLinear(count -> withDocuments(1, NEVER_SPILLS, store -> {

@@ -83,6 +83,7 @@ class BinaryFormTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("slow")
     void every_value_comes_back_whole_and_in_parts() {
         ValueGenerator generator = new ValueGenerator(61);
         for (int round = 0; round < 20_000; round++) {
@@ -92,6 +93,7 @@ class BinaryFormTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("slow")
     void a_field_is_found_by_its_path_or_missing() {
         ValueGenerator generator = new ValueGenerator(62);
         for (int round = 0; round < 50_000; round++) {
@@ -109,6 +111,7 @@ class BinaryFormTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("slow")
     void comparing_in_place_agrees_with_the_total_order() {
         ValueGenerator generator = new ValueGenerator(63);
         for (int round = 0; round < 100_000; round++) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class BytesTest {
@@ -47,6 +48,7 @@ class BytesTest {
     }
 
     @Test
+    @Tag("slow")
     void the_reader_is_total() {
         Fuzzing.total(
                 2,

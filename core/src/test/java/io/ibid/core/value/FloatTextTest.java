@@ -2,6 +2,7 @@ package io.ibid.core.value;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FloatTextTest {
@@ -26,6 +27,7 @@ class FloatTextTest {
     }
 
     @Test
+    @Tag("slow")
     void every_text_gives_its_number_back_and_is_no_integer() {
         ValueGenerator generator = new ValueGenerator(7);
         for (int i = 0; i < 100_000; i++) {

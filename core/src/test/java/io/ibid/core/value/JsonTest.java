@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -301,6 +302,7 @@ class JsonTest {
     }
 
     @Test
+    @Tag("slow")
     void every_value_but_binary_comes_back() {
         ValueGenerator generator = new ValueGenerator(52);
         for (int round = 0; round < 30_000; round++) {
@@ -327,6 +329,7 @@ class JsonTest {
     }
 
     @Test
+    @Tag("slow")
     void truncation_is_always_noticed() {
         ValueGenerator generator = new ValueGenerator(54);
         for (int round = 0; round < 500; round++) {

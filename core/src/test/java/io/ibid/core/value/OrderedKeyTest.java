@@ -71,6 +71,7 @@ class OrderedKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void neighbouring_numbers_sort_exactly() {
         ValueGenerator generator = new ValueGenerator(32);
         for (int round = 0; round < 100_000; round++) {
@@ -85,6 +86,7 @@ class OrderedKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void every_value_comes_back() {
         ValueGenerator generator = new ValueGenerator(33);
         for (int round = 0; round < 50_000; round++) {
@@ -117,6 +119,7 @@ class OrderedKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void tuples_sort_by_the_first_value_that_differs_in_order() {
         ValueGenerator generator = new ValueGenerator(35);
         for (int round = 0; round < 30_000; round++) {

@@ -66,6 +66,7 @@ class OrderedTupleTest {
     }
 
     @Test
+    @Tag("slow")
     void tuples_sort_like_their_values_each_in_its_direction() {
         for (int i = 0; i < 20_000; i++) {
             boolean[] descending = {random.nextBoolean(), random.nextBoolean(), random.nextBoolean()};

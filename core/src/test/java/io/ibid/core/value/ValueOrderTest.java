@@ -46,6 +46,7 @@ class ValueOrderTest {
     }
 
     @Test
+    @Tag("slow")
     void numbers_compare_exactly_whatever_their_type() {
         ValueGenerator generator = new ValueGenerator(21);
         for (int round = 0; round < 100_000; round++) {
@@ -99,6 +100,7 @@ class ValueOrderTest {
     }
 
     @Test
+    @Tag("slow")
     void a_struct_keeps_its_names_sorted_and_the_last_value_of_each() {
         ValueGenerator generator = new ValueGenerator(23);
         for (int round = 0; round < 5_000; round++) {

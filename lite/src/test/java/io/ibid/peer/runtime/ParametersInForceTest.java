@@ -83,6 +83,7 @@ class ParametersInForceTest {
     }
 
     @Test
+    @Tag("slow")
     void memory_of_one_statement_and_of_all_together_is_bounded() {
         StringBuilder documents = new StringBuilder("[");
         for (int i = 0; i < 5_000; i++) {

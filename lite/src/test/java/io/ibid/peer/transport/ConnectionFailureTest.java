@@ -125,6 +125,7 @@ class ConnectionFailureTest {
     }
 
     @Test
+    @Tag("slow")
     void a_login_that_the_application_ignores_is_reported_with_the_reason_of_the_server() throws Exception {
         String refusal = MockServer.response("401 No", "{\"error\":{\"description\":\"the token has expired\"}}");
         try (MockServer server = new MockServer(path -> refusal)) {
@@ -157,6 +158,7 @@ class ConnectionFailureTest {
     }
 
     @Test
+    @Tag("slow")
     void a_remote_peer_that_is_too_slow_for_the_handshake_is_not_accused() throws Exception {
         Tuning impatient = Tuning.production().with(HANDSHAKE_TIMEOUT_MS, 30).with(KEEPALIVE_INTERVAL_MS, 30);
         try (Tuning.Scope scope = impatient.install();
@@ -208,6 +210,7 @@ class ConnectionFailureTest {
     }
 
     @Test
+    @Tag("slow")
     void the_same_cause_is_reported_again_after_a_success() throws Exception {
         String address = closedPort();
         OpenDatabase device = dial(address, null);

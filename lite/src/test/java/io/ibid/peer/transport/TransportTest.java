@@ -137,6 +137,7 @@ class TransportTest {
     }
 
     @Test
+    @Tag("slow")
     void the_loop_learns_of_a_login_before_a_link_shows_it(@TempDir Path folder) throws Exception {
         KeyPair keys = TestKeys.device();
         String peerKey = PeerKey.of(TestKeys.point(keys)).toString();

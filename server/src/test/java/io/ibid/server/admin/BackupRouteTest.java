@@ -15,6 +15,7 @@ import java.io.ByteArrayInputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -92,6 +93,7 @@ public final class BackupRouteTest {
     }
 
     @Test
+    @Tag("slow")
     void a_server_stops_while_a_client_stalls() throws Exception {
         RealServer server = new RealServer(directory);
         try (RawConnection stalled = new RawConnection(server.http.port())) {

@@ -21,6 +21,7 @@ final class ConcurrencyTest {
     Path directory;
 
     @Test
+    @Tag("slow")
     void hundreds_of_requests_at_once_get_their_own_answers() throws Exception {
         try (TestServer server = new TestServer(directory, TestServer.limits(Wait.LIMIT, 4, 1000))) {
             List<CompletableFuture<HttpResponse<String>>> answers = new ArrayList<>();

@@ -17,6 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,7 @@ class DataBrowsingTest {
     }
 
     @Test
+    @Tag("slow")
     void a_comparison_of_arrays_finds_the_same_rows_with_and_without_a_range() {
         List<String> ids = List.of("false", "true", "-1", "7", "''", "'a'", "[1]", "{'k': 1}", "{'k': 2}");
         List<String> values = List.of("true", "1", "1.0", "'x'", "[]", "{'k': 1}", "NULL", "MISSING", "NULL");
@@ -68,6 +70,7 @@ class DataBrowsingTest {
     }
 
     @Test
+    @Tag("slow")
     void a_keyset_page_reads_only_its_own_rows() {
         items("INSERT INTO many DOCUMENTS (["
                 + IntStream.range(0, 1000)
@@ -88,6 +91,7 @@ class DataBrowsingTest {
     }
 
     @Test
+    @Tag("slow")
     void conflicts_are_listed_with_their_authors_until_they_are_resolved(@TempDir Path folder) throws Exception {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(folder, "demo"));
                 Events events = new Events(server, RealServer.KEY, """

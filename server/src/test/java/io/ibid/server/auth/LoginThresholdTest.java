@@ -29,6 +29,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -41,6 +42,7 @@ final class LoginThresholdTest {
     Path data;
 
     @Test
+    @Tag("slow")
     void both_sides_of_every_threshold_give_the_right_result() throws Exception {
         slowAndLongResponsesAreCutOff();
         furtherRequestsWaitForASlot();

@@ -171,6 +171,7 @@ final class OidcProviderTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource({"Ed25519, 32, EdDSA", "Ed25519, 32, Ed25519", "Ed448, 57, EdDSA"})
     void tokens_may_be_signed_with_eddsa(String curve, int keyBytes, String algorithm) throws Exception {
         KeyPairGenerator generator = KeyPairGenerator.getInstance(curve);

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -107,6 +108,7 @@ final class ConsoleFilesTest {
     }
 
     @Test
+    @Tag("slow")
     void the_files_neither_count_against_a_rate_limit_nor_are_refused_by_it(@TempDir Path directory) {
         TrafficPolicy oneAnHour = new TrafficPolicy(List.of(), List.of(), new Rate(1, 3_600), null);
         try (RealServer limited = new RealServer(directory, options -> options.traffic(oneAnHour))) {

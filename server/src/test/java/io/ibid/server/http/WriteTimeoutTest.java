@@ -8,11 +8,13 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class WriteTimeoutTest {
     @Test
+    @Tag("slow")
     void a_client_that_stops_reading_a_long_response_is_disconnected(@TempDir Path data) throws Exception {
         try (Tuning.Scope scope =
                         Tuning.production().with(HTTP_WRITE_TIMEOUT_MS, 300).install();

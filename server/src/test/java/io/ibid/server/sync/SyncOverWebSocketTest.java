@@ -97,6 +97,7 @@ class SyncOverWebSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void a_device_that_logs_in_syncs_both_ways_and_again_after_an_interruption() throws Exception {
         device.sync().logins().use(address(), Logins.DEVELOPMENT, TOKEN);
         device.subscribe("SELECT * FROM orders", Value.Struct.EMPTY);
@@ -191,6 +192,7 @@ class SyncOverWebSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void to_write_to_a_device_that_has_gone_fails_as_with_any_socket() throws Exception {
         CompletableFuture<Wire> opened = new CompletableFuture<>();
         WebServer web = WebServer.builder()

@@ -112,6 +112,7 @@ class UnsyncedEvictionsTest {
     }
 
     @Test
+    @Tag("slow")
     void at_the_limit_the_statement_is_refused_as_a_whole_and_zero_turns_retention_off() throws Exception {
         try (Ditto till = till(freePort())) {
             run(till, "ALTER SYSTEM SET evict_unsynced_documents_max = 1");

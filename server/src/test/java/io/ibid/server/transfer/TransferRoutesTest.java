@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -101,6 +102,7 @@ public final class TransferRoutesTest {
     }
 
     @Test
+    @Tag("slow")
     void revoking_a_key_cancels_its_transfer(@TempDir Path folder) throws Exception {
         try (RealServer server = new RealServer(folder)) {
             String created = server.call("POST", "/api/v5/keys", "{'name': 'k', 'role': 'read'}")

@@ -46,6 +46,7 @@ class MergeLawsTest {
     }
 
     @Test
+    @Tag("slow")
     void merging_is_idempotent_commutative_and_associative() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             History history = history(seed);
@@ -97,6 +98,7 @@ class MergeLawsTest {
     }
 
     @Test
+    @Tag("slow")
     void any_order_of_any_deltas_converges_when_refused_ones_are_asked_for_again() {
         Random random = new Random(7);
         for (int seed = 0; seed < HISTORIES; seed++) {
@@ -135,6 +137,7 @@ class MergeLawsTest {
     }
 
     @Test
+    @Tag("slow")
     void forgetting_removals_changes_nothing_that_anybody_sees() {
         for (int seed = 0; seed < HISTORIES; seed++) {
             History history = history(seed);

@@ -14,6 +14,7 @@ class PatternTest {
     private static final int ROUNDS = 200_000;
 
     @Test
+    @Tag("slow")
     void like_agrees_with_backtracking() {
         Random random = new Random(3);
         for (int round = 0; round < ROUNDS; round++) {

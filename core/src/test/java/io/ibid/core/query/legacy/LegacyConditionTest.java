@@ -10,6 +10,7 @@ import io.ibid.testkit.ProcessorTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -111,6 +112,7 @@ class LegacyConditionTest {
     }
 
     @Test
+    @Tag("slow")
     void token_soup_is_a_condition_of_dql_or_an_error_with_a_place() {
         List<String> soup = List.of(
                 "a",
@@ -162,6 +164,7 @@ class LegacyConditionTest {
     }
 
     @Test
+    @Tag("slow")
     void hostile_text_costs_neither_stack_nor_time() {
         ProcessorTime.atMost(Duration.ofSeconds(5), () -> {
             for (String piece :

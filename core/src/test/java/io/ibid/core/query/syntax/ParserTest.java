@@ -9,6 +9,7 @@ import io.ibid.testkit.ProcessorTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Properties of the parser over generated and hostile text. */
@@ -16,6 +17,7 @@ public class ParserTest {
     private static final int ROUNDS = Boolean.getBoolean("ibid.long") ? 1_000_000 : 7_000;
 
     @Test
+    @Tag("slow")
     void what_the_printer_writes_parses_to_the_same_tree() {
         for (int seed = 0; seed < ROUNDS; seed++) {
             assertPrintsAsParsed(new StatementGenerator(seed).statement());
@@ -31,6 +33,7 @@ public class ParserTest {
     }
 
     @Test
+    @Tag("slow")
     void deep_nesting_is_refused_and_never_exhausts_the_stack() {
         int deep = 100_000;
         for (String hostile : List.of(
@@ -66,6 +69,7 @@ public class ParserTest {
     }
 
     @Test
+    @Tag("slow")
     void chains_of_and_and_or_may_be_long() {
         Parser.parse("SELECT a" + " AND a".repeat(100_000));
         Parser.parse("SELECT a" + " OR a".repeat(100_000));

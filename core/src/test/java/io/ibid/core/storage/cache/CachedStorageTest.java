@@ -88,6 +88,7 @@ final class CachedStorageTest {
     }
 
     @Test
+    @Tag("slow")
     void the_cache_stays_within_its_bounds() {
         PageCache cache = new PageCache(allowing(50_000), new Tables(new byte[] {TABLE}));
         MemoryStorage storage = new MemoryStorage();
@@ -117,6 +118,7 @@ final class CachedStorageTest {
     }
 
     @Test
+    @Tag("slow")
     void a_page_that_is_flooded_by_one_batch_is_given_up() {
         Storage storage = new CachedStorage(new MemoryStorage(), allowing(100_000_000), TABLE);
         write(storage, 10);

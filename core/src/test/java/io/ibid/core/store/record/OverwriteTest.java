@@ -19,6 +19,7 @@ import io.ibid.core.value.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The kernel is the judge: whatever is overwritten without cells must have the bytes that it has with them. */
@@ -33,6 +34,7 @@ class OverwriteTest {
     private int declined;
 
     @Test
+    @Tag("slow")
     void documents_of_any_shape_get_the_bytes_that_the_kernel_gives_them() {
         for (int i = 0; i < 1_000; i++) {
             Document document = new Document();
@@ -49,6 +51,7 @@ class OverwriteTest {
     }
 
     @Test
+    @Tag("slow")
     void documents_of_any_history_get_them_too_or_are_left_to_the_kernel() {
         for (int seed = 0; seed < 4_000; seed++) {
             RandomReplicas replicas = new RandomReplicas(seed, 3);

@@ -162,6 +162,7 @@ class RecordTest {
     }
 
     @Test
+    @Tag("slow")
     void damaged_records_are_refused_by_name_or_read_but_never_worse() {
         Random random = new Random(1);
         for (int seed = 0; seed < 400; seed++) {
@@ -204,6 +205,7 @@ class RecordTest {
     }
 
     @Test
+    @Tag("slow")
     void a_statement_sees_the_variants_that_it_asks_for() {
         for (int seed = 0; seed < 300; seed++) {
             RandomReplicas replicas = new RandomReplicas(seed, 2);

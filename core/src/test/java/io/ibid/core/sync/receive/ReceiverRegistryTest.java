@@ -24,6 +24,7 @@ import io.ibid.core.sync.progress.TokenCache;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -82,6 +83,7 @@ class ReceiverRegistryTest {
 
     /** Two sessions with one sender exist while a link is half open, or when the sender has dialed twice. */
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(booleans = {true, false})
     void the_sender_is_gone_only_when_both_of_its_sessions_have_ended(boolean olderFirst) {
         registry.sessionStarted(SENDER, older);

@@ -9,6 +9,7 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
 import java.util.Arrays;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class HashFilterTest {
@@ -62,6 +63,7 @@ class HashFilterTest {
     }
 
     @Test
+    @Tag("slow")
     void no_bytes_are_read_otherwise() {
         SplittableRandom random = new SplittableRandom(3);
         int read = 0;

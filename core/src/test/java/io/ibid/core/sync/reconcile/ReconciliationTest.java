@@ -118,6 +118,7 @@ class ReconciliationTest {
     }
 
     @Test
+    @Tag("slow")
     void the_bytes_follow_the_differences_and_not_the_documents() {
         SplittableRandom random = new SplittableRandom(4);
         List<Item> common = new ArrayList<>();

@@ -16,6 +16,7 @@ import io.ibid.core.sync.wire.Message.Reset.Reason;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Each reason to reject a resume token, including those that real sessions rarely reach. */
@@ -40,6 +41,7 @@ class ResumptionTest {
     }
 
     @Test
+    @Tag("slow")
     void a_token_must_speak_of_a_commit_that_this_store_has_and_remembers() {
         long commit = store.upsert("{\"_id\":\"x\"}");
         StoreId storeId;

@@ -11,6 +11,7 @@ import io.ibid.core.sync.send.RemoteSubscription.Phase;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An illegal move of our own is an {@link AssertionError}; only one of the remote peer is a {@link ProtocolException}. */
@@ -53,6 +54,7 @@ class SendPhasesTest {
     }
 
     @Test
+    @Tag("slow")
     void no_cut_completes_a_subscription_that_is_reconciling() {
         RemoteSubscription subscription = new RemoteSubscription(REMOTE, 0, null, 0, 7);
         assertThat(subscription.startBackfill(7)).isTrue();

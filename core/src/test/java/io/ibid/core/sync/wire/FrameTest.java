@@ -16,6 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FrameTest {
@@ -108,6 +109,7 @@ class FrameTest {
     }
 
     @Test
+    @Tag("slow")
     void entries_survive_whatever_frames_and_lanes_carry_them() {
         for (int seed = 0; seed < 40; seed++) {
             SplittableRandom random = new SplittableRandom(seed);

@@ -69,6 +69,7 @@ final class PlainEntryTest {
 
     /** Few ids recur among many documents, so the vectors that the dictionaries keep take part too. */
     @Test
+    @Tag("slow")
     void a_lane_has_the_same_bytes_whether_documents_come_from_their_records_or_as_deltas() {
         LaneWriter fromRecords = new LaneWriter(new DictionaryWriter(0));
         LaneWriter fromDeltas = new LaneWriter(new DictionaryWriter(0));
@@ -144,6 +145,7 @@ final class PlainEntryTest {
     }
 
     @Test
+    @Tag("slow")
     void a_value_that_no_record_can_hold_is_left_to_the_merge() {
         Message.Entry deepest = read(bytes(nested(Nesting.MAX - 1))).getFirst();
         assertThat(deepest.plain()).isNotNull();

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -26,6 +27,7 @@ class ReuseTest {
     }
 
     @ParameterizedTest
+    @Tag("slow")
     @ValueSource(ints = {40_000, 1_500_000, 16_000_000})
     void the_start_of_an_entry_has_the_first_pieces_of_the_whole(int bytes) {
         byte[] entry = entry(bytes, 1);

@@ -27,6 +27,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.IntPredicate;
 import javax.jmdns.impl.DNSIncoming;
 import javax.jmdns.impl.DNSRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Multicasts on loopback only. Other tests may do so at the same time, so every service has a random name. */
@@ -92,6 +93,7 @@ public final class MdnsDiscoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void peers_hear_each_other_until_one_says_goodbye() throws Exception {
         try (Peer first = new Peer()) {
             String firstName = first.awaitName();

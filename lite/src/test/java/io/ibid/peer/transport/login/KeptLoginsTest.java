@@ -114,6 +114,7 @@ class KeptLoginsTest {
     }
 
     @Test
+    @Tag("slow")
     void no_clock_brings_back_a_login_that_the_server_has_rejected() {
         long nowMs = System.currentTimeMillis();
         Login ended = login(nowMs, Login.Lifetime.of(HOUR_MS, HOUR_MS)).refused();

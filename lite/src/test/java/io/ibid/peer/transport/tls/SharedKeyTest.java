@@ -186,6 +186,7 @@ class SharedKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void what_is_no_key_is_refused_without_being_repeated() {
         assertThatThrownBy(() -> SharedKey.parse("hunter2!"))
                 .isInstanceOf(IbidException.class)
