@@ -42,9 +42,9 @@ class AbsenceTest extends SessionFixture {
         }
     }
 
-    /** Dogs continue where they stood; only of the cars it has to be found out who has what. */
+    /** All queries are reconciled, so that they stay in order. */
     @Test
-    void only_the_collections_with_forgotten_deletions_are_compared() {
+    void only_the_differences_are_sent_after_deletions_were_purged() {
         SimulatedPeer one = lab.peer(false);
         SimulatedPeer other = lab.peer(false);
         lab.start(one, List.of(), CARS, DOGS);
@@ -70,7 +70,7 @@ class AbsenceTest extends SessionFixture {
                 .filter(frame -> frame.from().equals(one.address()))
                 .flatMap(frame -> frame.messages().stream())
                 .toList();
-        assertThat(said).contains(new Message.Reset(Message.Reset.Reason.REAPED, List.of("cars")));
+        assertThat(said).contains(new Message.Reset(Message.Reset.Reason.REAPED, List.of()));
         assertThat(said.stream()
                         .filter(message -> message instanceof Message.Chunk)
                         .flatMap(message -> ((Message.Chunk) message).entries().stream())

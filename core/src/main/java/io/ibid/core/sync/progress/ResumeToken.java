@@ -278,6 +278,11 @@ public record ResumeToken(
         return new ResumeToken(commit, chain, unreported, stillComplete, tags, stillParked, comparedMs, null);
     }
 
+    /** Drops the complete queries, and parks none of them. */
+    public ResumeToken withoutComplete() {
+        return new ResumeToken(commit, chain, unreported, new TreeSet<>(), tags, parked, comparedMs, partial);
+    }
+
     /** Drops what an eviction makes untrue: parked queries and the checkpoint of a partial backfill may cover evicted documents. */
     public ResumeToken withoutParked() {
         Partial restarted = partial == null ? null : new Partial(partial.queries(), null, partial.tags());

@@ -68,6 +68,10 @@ final class TokenTracker {
         if (stored != null) {
             savedQueries = cached == null ? stored.complete() : reuse(cached.complete(), stored.complete());
         }
+        if (current != null && current.commit() == 0) {
+            // RESUME cannot carry this token, so the sender starts all queries from nothing.
+            current = current.withoutComplete();
+        }
         tags = current == null ? Message.NO_TAGS : current.tags();
         return current;
     }

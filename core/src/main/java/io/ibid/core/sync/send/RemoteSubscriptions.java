@@ -132,19 +132,16 @@ final class RemoteSubscriptions {
         return new RemoteSubscription(context.remote(), added.id(), query, since, snapshot.commitId());
     }
 
-    /** Resumes and returns the subscriptions that the token covers, except those on the collections that RESET has named. */
-    List<RemoteSubscription> resume(Message.Resume token, List<String> resetCollections) {
+    /** Resumes and returns the subscriptions that the token covers. */
+    List<RemoteSubscription> resume(Message.Resume token) {
         List<RemoteSubscription> resumed = new ArrayList<>();
         for (long id : token.queries()) {
             RemoteSubscription subscription = find(id);
             if (subscription == null || subscription.isComplete()) {
                 throw new ProtocolException("RESUME names query " + id + ", which is unknown or named twice");
             }
-            SubscriptionQuery query = subscription.query();
-            if (query == null || !resetCollections.contains(query.collection())) {
-                subscription.resumeAt(token.commit());
-                resumed.add(subscription);
-            }
+            subscription.resumeAt(token.commit());
+            resumed.add(subscription);
         }
         return resumed;
     }

@@ -3,6 +3,7 @@ package io.ibid.core.sync.send;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.SortedSet;
@@ -18,7 +19,10 @@ final class Resumption {
 
     private Resumption() {}
 
-    /** Returns the RESET that rejects the token, for all collections or for some. Returns null if the token is valid or there is none. */
+    /**
+     * Returns the RESET that rejects the token; null if the token is valid or there is none. It names collections only if the token covers no
+     * query on them. Otherwise the token's other queries would stay live, and show changes before those that they depend on.
+     */
     static Message.@Nullable Reset checkToken(
             Message.Resume resume, List<RemoteSubscription> subscriptions, FilterTags tags, Published snapshot) {
         if (resume.commit() == 0) {
@@ -35,9 +39,13 @@ final class Resumption {
         if (rejected.isEmpty()) {
             return null;
         }
+        SortedSet<String> covered = collectionsOf(subscriptions.stream()
+                .filter(subscription -> resume.queries().contains(subscription.id()))
+                .toList());
+        boolean sparesToken = collections != null && covered != null && Collections.disjoint(covered, rejected);
         return new Message.Reset(
                 purged.isEmpty() ? Message.Reset.Reason.FILTER : Message.Reset.Reason.REAPED,
-                collections == null ? List.of() : List.copyOf(rejected));
+                sparesToken ? List.copyOf(rejected) : List.of());
     }
 
     private static Message.Reset.@Nullable Reason checkHistory(Message.Resume resume, Published snapshot) {

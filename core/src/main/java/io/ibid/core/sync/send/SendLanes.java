@@ -159,6 +159,16 @@ final class SendLanes {
         return all.size() > 1;
     }
 
+    /**
+     * Whether a CUT may close this lane and the live one. Until a subscription is complete, only a CUT that completes one may: the remote peer
+     * would apply the live lane's documents without those that they depend on.
+     */
+    boolean mayCut(SendLane lane) {
+        return !live.subscriptions().isEmpty()
+                || !lane.subscriptions().isEmpty()
+                || all.stream().allMatch(other -> other.subscriptions().isEmpty());
+    }
+
     boolean hasReopenedCollection() {
         return all.stream().anyMatch(lane -> lane.subscriptions().hasReopenedCollection());
     }

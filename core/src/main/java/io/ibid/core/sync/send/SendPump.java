@@ -291,13 +291,8 @@ final class SendPump {
             return;
         }
         SendLane backfill = flushOneBackfill(snapshot, atHead);
-        if (backfill == null) {
-            if (live.subscriptions().isEmpty() && lanes.hasBackfill()) {
-                return; // the peer would apply the live lane's documents without those that they depend on
-            }
-            if (!hasContent() && !isAwaited(snapshot.commitId()) && !isHeartbeatDue(snapshot.commitId())) {
-                return;
-            }
+        if (backfill == null && (!lanes.mayCut(live) || !isWorthCutting(snapshot.commitId()))) {
+            return;
         }
         if (live.stream().flush(snapshot)) { // otherwise CREDIT wakes the pump
             cut(snapshot, backfill);
@@ -320,14 +315,18 @@ final class SendPump {
         return progressiveSync.withholdsFrom(context.remote().storeId(), lanes::covers) && !Ablation.DIRTYCUT.isOn();
     }
 
-    /** Returns the first of these lanes that is a backfill and has the credit to send its last entries; null if none has. */
+    /** Returns the first of these lanes that is a backfill, may end, and has the credit to send its last entries; else null. */
     private @Nullable SendLane flushOneBackfill(Published snapshot, List<SendLane> atHead) {
         for (SendLane lane : atHead) {
-            if (lane != lanes.live() && lane.stream().flush(snapshot)) {
+            if (lane != lanes.live() && lanes.mayCut(lane) && lane.stream().flush(snapshot)) {
                 return lane;
             }
         }
         return null;
+    }
+
+    private boolean isWorthCutting(long head) {
+        return hasContent() || isAwaited(head) || isHeartbeatDue(head);
     }
 
     private boolean hasContent() {

@@ -235,8 +235,7 @@ public final class Sender {
             }
             subscriptions.withoutLane().forEach(subscription -> subscription.reset(snapshot.commitId()));
         } else if (resume.commit() > 0) {
-            List<String> resetCollections = reset == null ? List.of() : reset.collections();
-            lanes.live().subscriptions().addAll(subscriptions.resume(resume, resetCollections));
+            lanes.live().subscriptions().addAll(subscriptions.resume(resume));
             unit.resumeAt(resume.commit());
             context.tags().resume(resume.tags());
         }
