@@ -344,7 +344,7 @@ class BreakingLinkTest extends SessionFixture {
     /** Each connection breaks when it has carried 8 kB, and three of them may be lost to reconciliations. */
     private void awaitOverSmallSessions(int bytesMax, BooleanSupplier condition) {
         IdentityHashMap<Object, Integer> carried = new IdentityHashMap<>();
-        lab.network.onArrival((end, bytes) -> {
+        lab.network.onArrival((end, channel, bytes) -> {
             if (carried.merge(end, bytes, Integer::sum) >= 8_000) {
                 end.reset();
             }

@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.ObjIntConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,12 @@ public final class SimulatedNetwork {
     private Tap tap = (from, to, frame) -> {};
     private Function<Connection, Consumer<byte[]>> listeners = connection -> frame -> {};
 
-    private ObjIntConsumer<Connection> arrivals = (end, bytes) -> {};
+    private Arrivals arrivals = (end, channel, bytes) -> {};
+
+    /** Learns the receiving end, the channel and the size of each frame, once it has been handled. */
+    public interface Arrivals {
+        void arrived(Connection end, int channel, int bytes);
+    }
 
     /** Sees every frame that is sent. */
     public interface Tap {
@@ -127,8 +131,7 @@ public final class SimulatedNetwork {
         listeners = ofEach;
     }
 
-    /** Reports the receiving end and the size of each frame, once it has been handled. */
-    public void onArrival(ObjIntConsumer<Connection> listener) {
+    public void onArrival(Arrivals listener) {
         arrivals = listener;
     }
 
@@ -351,7 +354,7 @@ public final class SimulatedNetwork {
                 from.queued -= frame.length;
                 if (handler != null && process.isUp() && !closing) {
                     handler.received(frame);
-                    arrivals.accept(this, FRAME_HEADER_BYTES + frame.length);
+                    arrivals.arrived(this, frame.length == 0 ? -1 : frame[0], FRAME_HEADER_BYTES + frame.length);
                 }
                 if (from.open && from.queued == 0 && from.handler != null && from.process.isUp() && !from.closing) {
                     from.handler.drained();

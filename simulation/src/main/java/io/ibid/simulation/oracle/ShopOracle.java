@@ -54,7 +54,7 @@ public final class ShopOracle {
 
         private boolean isGivenUp;
 
-        /** The events that the device has deleted together with this one; null while it has not. */
+        /** The events that the device has deleted together with this one; null before that, and once another peer has shown the document alive. */
         private @Nullable VersionVector deleted;
 
         /** The content that it has attached, while the device answers for it. */
@@ -134,8 +134,8 @@ public final class ShopOracle {
                         present.name().equals(user.name()) && present.rights().mayWrite(write.key);
                 write.content = contentIn(changed.delta().slots(), write.dot());
                 writes.add(write);
-                if (transaction.deleted().contains(write.key)) {
-                    VersionVector deleted = changed.delta().vv();
+                VersionVector deleted = changed.delta().vv();
+                if (transaction.deleted().contains(write.key) && isUnseen(peer, write.key, deleted)) {
                     writes.stream()
                             .filter(other -> other.device() == peer
                                     && other.key.equals(write.key)
@@ -166,10 +166,16 @@ public final class ShopOracle {
         for (Touch touch : commit.touched()) {
             Record record = commit.after().record(touch.key());
             for (Write write : writes) {
-                if (record == null
-                        || !write.key.equals(touch.key())
-                        || !record.vv().covers(write.dot())
-                        || oracle.isLost(write.transaction)) {
+                if (record == null || !write.key.equals(touch.key())) {
+                    continue;
+                }
+                if (peer != write.device()
+                        && write.deleted != null
+                        && !record.isTombstone()
+                        && shareAnActor(record.vv(), write.deleted)) {
+                    write.deleted = null;
+                }
+                if (!record.vv().covers(write.dot()) || oracle.isLost(write.transaction)) {
                     continue;
                 }
                 if (peer != write.device()) {
@@ -288,14 +294,17 @@ public final class ShopOracle {
 
     /** A server may refuse in silence the deletion of a document that never left its device, since nothing would remain of either. */
     private boolean isDeletedUnseen(Write write) {
-        VersionVector deleted = write.deleted;
-        return deleted != null
-                && guarantees.wasRestricted(write.key)
-                && IntStream.range(0, peers.size())
-                        .filter(peer -> peer != write.device())
-                        .mapToObj(peer -> oracle.everShown(peer, write.key))
-                        .allMatch(shown ->
-                                IntStream.range(0, deleted.size()).allMatch(i -> shown.indexOf(deleted.actor(i)) < 0));
+        return write.deleted != null && guarantees.wasRestricted(write.key);
+    }
+
+    /** Whether no other peer has shown an event of these actors in the document. */
+    private boolean isUnseen(int device, DocumentKey key, VersionVector events) {
+        return IntStream.range(0, peers.size())
+                .noneMatch(peer -> peer != device && shareAnActor(oracle.everShown(peer, key), events));
+    }
+
+    private static boolean shareAnActor(VersionVector one, VersionVector other) {
+        return IntStream.range(0, other.size()).anyMatch(i -> one.indexOf(other.actor(i)) >= 0);
     }
 
     private boolean hasReached(int peer, Write write) {

@@ -1,5 +1,6 @@
 package io.ibid.simulation.workload;
 
+import io.ibid.core.channel.ChannelId;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.store.decision.Transaction;
@@ -90,13 +91,16 @@ public final class Backlog {
         transaction.insert(key.collection(), document, Typing.FLEXIBLE, Target.Conflict.UPDATE, false);
     }
 
-    private void onArrival(Connection end, int bytes) {
+    private void onArrival(Connection end, int channel, int bytes) {
         if (cluster.peer(end.from()).release != Release.CURRENT || cluster.peer(end.to()).release != Release.CURRENT) {
             return;
         }
         String pair =
                 end.from().compareTo(end.to()) < 0 ? end.from() + " and " + end.to() : end.to() + " and " + end.from();
-        bytesByPair.merge(pair, bytes, Integer::sum);
+        // A photo of the day may still be in flight. It wears out the connections, but is no part of the backlog.
+        if (channel != ChannelId.ATTACHMENTS.number()) {
+            bytesByPair.merge(pair, bytes, Integer::sum);
+        }
         if (bytesByConnection.merge(end, bytes, Integer::sum) >= CONNECTION_BYTES) {
             cluster.trace(end.from(), "reset", end.to());
             end.reset();
