@@ -69,6 +69,7 @@ class SyncThresholdTest extends SessionFixture {
         under(production.with(SyncThreshold.LAZY_WAIT_MS, 300), this::eagerLinkIsLate);
         under(production, this::serverLeavesDuringProgressiveSync);
         under(production, this::twoProofsOfOneRestore);
+        under(production, new BackgroundProfileTest()::an_idle_link_carries_one_probe_and_its_response_per_tick);
         under(production.with(SyncThreshold.RECONCILIATION_ROUNDS, 1), this::tooManyRounds);
         under(production, this::rangeThatTheReceiverLacks);
         under(production, new NarrowedScanTest()::a_result_that_is_too_long_to_list_is_found_by_the_scan);

@@ -31,7 +31,9 @@ final class FirstSyncWritesTest {
     @Test
     void a_first_sync_writes_at_most_three_times_its_documents() throws IOException, InterruptedException {
         AtomicLong jsonBytes = new AtomicLong();
-        Documents.load(DOCUMENTS, batch -> batch.forEach(one -> jsonBytes.addAndGet(one.json().length())));
+        Documents.load(
+                DOCUMENTS,
+                batch -> batch.forEach(one -> jsonBytes.addAndGet(one.json().length())));
         Path loaded = folder.resolve("loaded");
         AppProcess.load(loaded, DOCUMENTS);
         try (AppPair pair = new AppPair(loaded, "-Xmx64m")) {

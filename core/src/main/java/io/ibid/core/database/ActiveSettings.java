@@ -68,6 +68,7 @@ final class ActiveSettings {
         sync.tombstones().setConfiguredHours(DatabaseConfig.tombstoneHours(values));
         sync.tombstones().setResurrects(values.get(Catalogue.STALE_PEER_POLICY).equals("RESURRECT"));
         sync.setInitialSync(InitialSync.of(values));
+        sync.setBackground(values.isInBackground());
         revocations.setEnforced(values.get(Catalogue.PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED));
         presence.setMultihop(values.get(Catalogue.PRESENCE_USE_MULTIHOP));
         chooser.setSettings(ofChooser(values));

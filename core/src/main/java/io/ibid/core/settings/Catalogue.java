@@ -103,6 +103,8 @@ public final class Catalogue {
             added("initial_sync", Choice.of("AUTO", "STRICT", "PROGRESSIVE"), Value.of("AUTO"), AT_ONCE);
     public static final Parameter<Long> INITIAL_SYNC_STRICT_BYTES_MAX =
             whole("initial_sync_strict_bytes_max", 1024, 64 << 20, AT_ONCE);
+    public static final Parameter<String> POWER_PROFILE =
+            added("power_profile", Choice.of("FOREGROUND", "BACKGROUND"), Value.of("FOREGROUND"), AT_ONCE);
     public static final Parameter<String> STALE_PEER_POLICY =
             added("stale_peer_policy", Choice.of("QUARANTINE", "RESURRECT"), Value.of("QUARANTINE"), AT_ONCE);
     public static final Parameter<Boolean> ENABLE_ATTACHMENT_PERMISSION_CHECKS =

@@ -41,4 +41,9 @@ public final class ParameterValues {
         }
         return value;
     }
+
+    /** Whether {@code power_profile} is {@code BACKGROUND}. */
+    public boolean isInBackground() {
+        return get(Catalogue.POWER_PROFILE).equals("BACKGROUND");
+    }
 }

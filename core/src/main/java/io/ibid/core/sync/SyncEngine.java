@@ -256,6 +256,11 @@ public final class SyncEngine {
         receivers.setInitialSync(mode);
     }
 
+    /** In the background profile, idle links are probed rarely and together. */
+    public void setBackground(boolean isInBackground) {
+        sessions.setBackground(isInBackground);
+    }
+
     // ---- events
 
     /** Called for each published commit, in order. */

@@ -37,6 +37,9 @@ public enum SyncThreshold implements Threshold {
     KEEPALIVE_SESSIONS(Range.limit(2_000)),
     /** The silence after which a link counts as dead. */
     KEEPALIVE_TIMEOUT_MS(Range.limit(12_000)),
+    /** The time between the ticks of an idle link of a peer in the background. Proxies commonly close a connection after a silent minute. */
+    BACKGROUND_TICK_MS(Range.limit(50_000)),
+
     /** The size from which a frame is sent without waiting for further messages. */
     FRAME_FLUSH_BYTES(Range.tunable(16 << 10, 1, 200)),
     /** The longest delay before the progress of remote peers is stored. */

@@ -59,6 +59,9 @@ public interface Discovery extends AutoCloseable {
     /** The interfaces in use. */
     List<Network> networks();
 
+    /** Tells how often to look for changed interfaces, if the platform does not report them. A change causes a look at once. */
+    default void setPollInterval(long intervalMs) {}
+
     /** Withdraws the services and stops, without waiting for the network. */
     @Override
     void close();

@@ -69,6 +69,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     private Interceptor interceptor = Interceptor.NONE;
     private long retryIntervalMs;
     private boolean isRunning;
+    private boolean isInBackground;
 
     public SessionRegistry(SyncHost host, ReceiverRegistry receivers) {
         this.host = host;
@@ -203,6 +204,18 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     @Override
     public boolean isCrowded() {
         return dispatcher.isCrowded();
+    }
+
+    @Override
+    public boolean isInBackground() {
+        return isInBackground;
+    }
+
+    public void setBackground(boolean isInBackground) {
+        if (isInBackground != this.isInBackground) {
+            this.isInBackground = isInBackground;
+            all().forEach(Session::onPowerProfileChanged);
+        }
     }
 
     @Override

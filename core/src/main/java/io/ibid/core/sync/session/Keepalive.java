@@ -9,14 +9,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The timeouts of a link: a quiet link is probed with PING, a silent one is dead, and the handshake has a deadline. They follow the link's
- * {@link Inflow}: every byte ends a silence, and the bytes of a handshake put off its deadline. Loop only.
+ * {@link Inflow}: every byte ends a silence, and the bytes of a handshake put off its deadline. While either peer runs in the
+ * background profile, {@link IdleProbes} take over whenever the link is idle. Loop only.
  */
 final class Keepalive {
     sealed interface Verdict {}
 
     record Alive(boolean needsPing, long nextCheckMs) implements Verdict {}
 
-    record Dead(String cause) implements Verdict {}
+    record Dead(String cause) implements Verdict {
+        static Dead after(long silentMs) {
+            return new Dead("silent for " + silentMs + " ms");
+        }
+    }
 
     /** Not a protocol violation: the remote peer or the network may just be slow. */
     record HandshakeTimeout(String cause) implements Verdict {}
@@ -37,6 +42,21 @@ final class Keepalive {
     /** The multiple of the interval. It never decreases, since a link that was rightly silent would then count as dead. */
     private int factor = 1;
 
+    /** What has crossed the link since the last check, apart from PINGs. */
+    private enum Traffic {
+        NONE,
+        ANSWERED,
+        /** Nothing has arrived since this peer last sent. That outlasts a check. */
+        UNANSWERED
+    }
+
+    private Traffic traffic = Traffic.UNANSWERED;
+    private boolean isInBackground;
+    private boolean isRemoteInBackground;
+
+    /** Null while the link is in use, or both peers are in the foreground. */
+    private @Nullable IdleProbes idle;
+
     Keepalive(Link link, long nowMs) {
         this.link = link;
         restartHandshakeTimeout(nowMs);
@@ -46,6 +66,42 @@ final class Keepalive {
 
     void onFrameReceived(long nowMs) {
         lastReceivedMs = nowMs;
+        if (traffic == Traffic.UNANSWERED) {
+            traffic = Traffic.ANSWERED;
+        }
+        if (idle != null) {
+            idle.onFrameReceived();
+        }
+    }
+
+    /** Notes a message other than PING. If the link {@linkplain #isIdle was idle}, {@link #wake} must follow. */
+    void onTraffic(boolean isSent) {
+        traffic = isSent ? Traffic.UNANSWERED : Traffic.ANSWERED;
+    }
+
+    boolean isIdle() {
+        return idle != null;
+    }
+
+    /** Returns to the short timeouts, which count from now, and returns the delay of the next check. */
+    long wake(long nowMs) {
+        idle = null;
+        lastReceivedMs = nowMs;
+        return scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS);
+    }
+
+    /** Returns whether that is a change. */
+    boolean setBackground(boolean isInBackground) {
+        boolean changes = isInBackground != this.isInBackground;
+        this.isInBackground = isInBackground;
+        return changes;
+    }
+
+    /** Returns whether that is a change. */
+    boolean setRemoteBackground(boolean isInBackground) {
+        boolean changes = isInBackground != isRemoteInBackground;
+        isRemoteInBackground = isInBackground;
+        return changes;
     }
 
     void onFrameSent(long nowMs) {
@@ -92,12 +148,16 @@ final class Keepalive {
         }
         boolean isInsideFrame = inflow.silentMs() < nowMs - lastReceivedMs;
         if (isInsideFrame) {
-            lastReceivedMs = nowMs - inflow.silentMs();
+            lastReceivedMs = idle == null ? nowMs - inflow.silentMs() : nowMs;
         }
         long silentMs = nowMs - lastReceivedMs;
+        IdleProbes probes = updateIdle(nowMs, hasResume && !isInsideFrame);
+        if (probes != null) {
+            return probes.check(nowMs, silentMs, isInBackground && (!isRemoteInBackground || link.isDialler()));
+        }
         long stretchMs = hasResume ? (factor - 1) * scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) : 0;
         if (SyncThreshold.KEEPALIVE_TIMEOUT_MS.isReachedBy(toStandard(silentMs - stretchMs))) {
-            return new Dead("silent for " + silentMs + " ms");
+            return Dead.after(silentMs);
         }
         // A peer that only receives must ping too: on a slow link, the remote peer's PING queues behind its changes.
         long leadMs = isCrowded ? scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS) / LEADS_PER_INTERVAL : 0;
@@ -114,6 +174,20 @@ final class Keepalive {
                 : Math.min(intervalMs, scaled(SyncThreshold.KEEPALIVE_TIMEOUT_MS) + stretchMs - silentMs);
         long slotMs = Math.max(1, leadMs / SLOTS_PER_LEAD);
         return new Alive(needsPing, Math.ceilDiv(nowMs + Math.max(nextCheckMs, 1), slotMs) * slotMs - nowMs);
+    }
+
+    /** A link becomes idle when all that was sent is answered, and only PINGs have crossed it between two checks. */
+    private @Nullable IdleProbes updateIdle(long nowMs, boolean mayRest) {
+        if (!mayRest || traffic != Traffic.NONE || !(isInBackground || isRemoteInBackground)) {
+            idle = null;
+        } else if (idle == null) {
+            idle = new IdleProbes(
+                    nowMs, scaled(SyncThreshold.KEEPALIVE_INTERVAL_MS), scaled(SyncThreshold.KEEPALIVE_TIMEOUT_MS));
+        }
+        if (traffic == Traffic.ANSWERED) {
+            traffic = Traffic.NONE;
+        }
+        return idle;
     }
 
     /** The remote peer is a stranger until its HELLO, so the extension is bounded. Its RESUME also waits for our own HELLO to cross. */

@@ -22,6 +22,7 @@ import io.ibid.core.sync.send.Sender;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
+import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.sync.wire.LinkTerms;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -184,10 +185,14 @@ public final class Session implements Link.Handler, SessionContext {
         event(() -> {
             keepalive.onFrameReceived(nowMs());
             if (ChannelMultiplexer.isSideChannel(frame)) {
+                noteTraffic(false);
                 endProbation();
                 sideChannels.received(frame);
             } else {
                 dispatchMessages(frame);
+            }
+            if (keepalive.setRemoteBackground(in.isInBackground()) && keepalive.isIdle()) {
+                noteTraffic(false);
             }
             if (out.size() == 0 && keepalive.owesPing(nowMs())) {
                 send(new Message.Ping(false, nowMs()));
@@ -250,6 +255,10 @@ public final class Session implements Link.Handler, SessionContext {
         }
     }
 
+    public void onPowerProfileChanged() {
+        eventIfOpen(this::announcePowerProfile);
+    }
+
     private void eventIfOpen(Runnable body) {
         if (phase == Phase.OPEN) {
             event(body);
@@ -264,6 +273,9 @@ public final class Session implements Link.Handler, SessionContext {
      */
     private void dispatch(Message message) {
         log.trace("Received from {}: {}", link.remoteAddress(), message);
+        if (!(message instanceof Message.Ping)) {
+            noteTraffic(false);
+        }
         if (showsAdmission(message)) {
             endProbation();
         }
@@ -351,6 +363,7 @@ public final class Session implements Link.Handler, SessionContext {
                 host.progress(peer));
         phase = phase.transitionTo(Phase.OPEN, this);
         receiver().start();
+        announcePowerProfile();
         sideChannels.open(this, peer);
         invalidateStatus();
         host.refreshStatus();
@@ -434,6 +447,9 @@ public final class Session implements Link.Handler, SessionContext {
             return;
         }
         out.add(passed);
+        if (!(passed instanceof Message.Ping)) {
+            noteTraffic(true);
+        }
         if (SyncThreshold.FRAME_FLUSH_BYTES.isReachedBy(out.size())
                 || out.size() >= profile().frameBytes()) {
             flush();
@@ -498,13 +514,41 @@ public final class Session implements Link.Handler, SessionContext {
     void sendOnSideChannel(byte[] frame) {
         if (!isEnded()) {
             awaitsDrain = true;
+            noteTraffic(true);
             link.send(frame, false);
         }
     }
 
     // ---- keepalive
 
-    /** Runs every few seconds: checks the link, frees an idle session's dictionaries, and lets both directions start work that is due. */
+    /** Release 0.2.0 skips the profile, but knows the factor, by which it probes a third as often. */
+    private void announcePowerProfile() {
+        boolean isInBackground = owner.isInBackground();
+        if (keepalive.setBackground(isInBackground)) {
+            out.addBackground(isInBackground);
+            if (isInBackground) {
+                out.addKeepaliveFactor(Limits.KEEPALIVE_FACTOR);
+            }
+            noteTraffic(true);
+        }
+    }
+
+    private void noteTraffic(boolean isSent) {
+        keepalive.onTraffic(isSent);
+        if (keepalive.isIdle() && !isEnded()) {
+            scheduleTick(keepalive.wake(nowMs()));
+        }
+    }
+
+    private void scheduleTick(long delayMs) {
+        if (tickTimer != null) {
+            tickTimer.cancel();
+        }
+        tickTimer =
+                host.env().timers().after(Math.min(delayMs, Math.max(1, remainingGrantMs())), () -> event(this::tick));
+    }
+
+    /** Runs every few seconds, or on the background tick: checks the link, frees an idle session's dictionaries, and lets both directions start work that is due. */
     private void tick() {
         if (handshake.isSkewCorrected()) {
             fail(FaultCode.STOPPING, "the session restarts with a corrected clock");
@@ -527,16 +571,14 @@ public final class Session implements Link.Handler, SessionContext {
             }
             case Keepalive.Alive(boolean needsPing, long nextCheckMs) -> {
                 int factor = Keepalive.factorFor(owner.sessionCount());
-                if (keepalive.stretchTo(factor)) {
+                if (!owner.isInBackground() && keepalive.stretchTo(factor)) {
                     out.addKeepaliveFactor(factor);
                 }
+                scheduleTick(nextCheckMs);
                 boolean hasSentCut = isOpen && sender().onTick();
                 if (needsPing && !hasSentCut) {
                     send(new Message.Ping(false, nowMs()));
                 }
-                tickTimer = host.env()
-                        .timers()
-                        .after(Math.min(nextCheckMs, Math.max(1, remainingGrantMs())), () -> event(this::tick));
                 if (isOpen) {
                     receiver().onTick();
                 }

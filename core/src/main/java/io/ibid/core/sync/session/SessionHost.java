@@ -23,6 +23,9 @@ public interface SessionHost {
 
     int sessionCount();
 
+    /** Whether this peer runs in the background profile. */
+    boolean isInBackground();
+
     /** The session is about to handle an event. If it has skipped commits, its sender must learn that first. */
     void beforeEvent(Session session);
 

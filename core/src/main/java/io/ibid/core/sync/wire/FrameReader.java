@@ -24,6 +24,7 @@ public final class FrameReader {
 
     private @Nullable DictionaryReader dictionaries;
     private int keepaliveFactor = 1;
+    private boolean isInBackground;
     private ByLane<LaneReader> lanes = new ByLane<>();
 
     // These fields are sent as differences from their previous values, or only when they change.
@@ -127,7 +128,11 @@ public final class FrameReader {
         try {
             int length = in.count(1);
             if (number == MessageType.KEEPALIVE_FACTOR && length == 1) {
-                keepaliveFactor = Math.max(keepaliveFactor, Math.min(in.u8(), Limits.KEEPALIVE_FACTOR));
+                int factor = Math.min(in.u8(), Limits.KEEPALIVE_FACTOR);
+                // From a peer in the background, the factor is meant for releases that do not know that profile.
+                keepaliveFactor = isInBackground ? keepaliveFactor : Math.max(keepaliveFactor, factor);
+            } else if (number == MessageType.BACKGROUND && length == 1) {
+                isInBackground = in.u8() != 0;
             } else {
                 in.skip(length);
             }
@@ -139,6 +144,11 @@ public final class FrameReader {
     /** The greatest multiple of the keepalive interval that the remote peer has asked for so far, and at least 1. */
     public int keepaliveFactor() {
         return keepaliveFactor;
+    }
+
+    /** Whether the remote peer has last reported the background profile. */
+    public boolean isInBackground() {
+        return isInBackground;
     }
 
     private Message read(MessageType type) {

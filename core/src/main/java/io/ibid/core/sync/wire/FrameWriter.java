@@ -163,6 +163,12 @@ public final class FrameWriter {
         out.u8(MessageType.KEEPALIVE_FACTOR).blob(new byte[] {(byte) factor});
     }
 
+    /** See {@link FrameReader#isInBackground}. */
+    public void addBackground(boolean isInBackground) {
+        beginFrame();
+        out.u8(MessageType.BACKGROUND).blob(new byte[] {(byte) (isInBackground ? 1 : 0)});
+    }
+
     private void beginFrame() {
         if (out.size() == 0) {
             out.u8(CHANNEL).u8(VERSION | (isFresh ? FRESH_DICTIONARIES : 0));

@@ -38,6 +38,9 @@ enum MessageType {
     /** By how much a peer with very many sessions stretches the keepalive interval. Only a hint, so it is not a {@link Message}. */
     static final int KEEPALIVE_FACTOR = 0x89;
 
+    /** Whether the peer runs in the background profile. A hint like {@link #KEEPALIVE_FACTOR}. */
+    static final int BACKGROUND = 0x8c;
+
     static final int RESUME_TOKEN = 0x01;
     static final int RESUME_TAGS = 0x02;
     static final int RESUME_EVICTED = 0x04;

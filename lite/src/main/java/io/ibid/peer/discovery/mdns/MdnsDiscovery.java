@@ -36,6 +36,7 @@ public final class MdnsDiscovery implements Discovery {
     private long lastScanWallMs = System.currentTimeMillis();
 
     private volatile List<Network> networks;
+    private volatile long wantedIntervalMs = SCAN_INTERVAL_MS;
     private volatile boolean closed;
 
     private MdnsDiscovery(InterfaceFilter filter, Client client) throws IOException {
@@ -84,10 +85,12 @@ public final class MdnsDiscovery implements Discovery {
 
     private void serve() throws IOException {
         long nextScanMs = monotonicMs();
+        long intervalMs = SCAN_INTERVAL_MS;
         while (!closed) {
-            if (monotonicMs() >= nextScanMs) {
-                scan();
-                nextScanMs = monotonicMs() + SCAN_INTERVAL_MS;
+            if (monotonicMs() >= nextScanMs || intervalMs != wantedIntervalMs) {
+                scan(intervalMs);
+                intervalMs = wantedIntervalMs;
+                nextScanMs = monotonicMs() + intervalMs;
             }
             long wakeMs = nextScanMs;
             for (MdnsEndpoint endpoint : endpoints.values()) {
@@ -99,9 +102,9 @@ public final class MdnsDiscovery implements Discovery {
     }
 
     /** After sleep every endpoint is replaced: switches have forgotten its multicast membership, and neighbours its service. */
-    private void scan() throws IOException {
+    private void scan(long intervalMs) throws IOException {
         long wallMs = System.currentTimeMillis();
-        boolean hasSlept = SLEEP_GAP_MS.isExceededBy(Math.abs(wallMs - lastScanWallMs));
+        boolean hasSlept = SLEEP_GAP_MS.isExceededBy(Math.abs(wallMs - lastScanWallMs) - intervalMs);
         lastScanWallMs = wallMs;
         Map<String, MdnsEndpoint> current = new LinkedHashMap<>();
         for (LocalInterface local : LocalInterface.scan(filter)) {
@@ -123,6 +126,14 @@ public final class MdnsDiscovery implements Discovery {
 
     private static long monotonicMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    @Override
+    public void setPollInterval(long intervalMs) {
+        if (intervalMs != wantedIntervalMs) {
+            wantedIntervalMs = intervalMs;
+            selector.wakeup();
+        }
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.Candidate;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ListedPeer;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.InterfaceFilter;
 import io.ibid.peer.discovery.LanStatus;
@@ -38,7 +39,7 @@ import org.slf4j.Logger;
  * are heard, remembered or listed to the connection chooser.
  *
  * <p>Whatever changes (the settings, the credential, a neighbour), {@link #reconcile} compares what should run with what does. A thread
- * repeats that every second, because certificates and announcements expire and a port that was taken may become free. Any thread but the
+ * repeats that every second, or rarely in the background profile, because certificates and announcements expire and a port that was taken may become free. Any thread but the
  * loop's.
  */
 final class Lan {
@@ -87,6 +88,7 @@ final class Lan {
 
     private Consumer<State> stateListener = state -> {};
     private State reportedState = State.STOPPED;
+    private volatile long intervalMs = RECONCILE_INTERVAL_MS;
     private volatile Phase phase = new Inactive(State.STOPPED);
 
     /** @param listen opens a port whose connections go to this database */
@@ -159,6 +161,20 @@ final class Lan {
         publish(LISTED, allowed == null ? List.of() : listedPeers());
         publishNeighbours();
         reportState();
+        followPowerProfile();
+    }
+
+    private void followPowerProfile() {
+        long wantedMs = database.parameters().current().isInBackground()
+                ? SyncThreshold.BACKGROUND_TICK_MS.value()
+                : RECONCILE_INTERVAL_MS;
+        if (wantedMs != intervalMs) {
+            intervalMs = wantedMs;
+            wakeUp();
+        }
+        if (phase instanceof Discovering discovering) {
+            discovering.discovery().setPollInterval(wantedMs);
+        }
     }
 
     private State reasonForInactivity() {
@@ -185,7 +201,7 @@ final class Lan {
     private void reconcileRepeatedly() {
         try {
             do {
-                boolean unused = wakeUps.tryAcquire(RECONCILE_INTERVAL_MS, TimeUnit.MILLISECONDS);
+                boolean unused = wakeUps.tryAcquire(intervalMs, TimeUnit.MILLISECONDS);
             } while (reconcileUnlessReplaced());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
