@@ -46,6 +46,7 @@
     <aws-client>0.1.24</aws-client>
     <axe>4.11.1</axe>
     <bouncycastle>1.84</bouncycastle>
+    <conscrypt>2.9.0</conscrypt>
     <mock-oauth2>6.0.2</mock-oauth2>
     <networknt>2.0.8</networknt>
     <nimbus>10.6</nimbus>
@@ -152,6 +153,7 @@
       <dependency><groupId>com.github.spotbugs</groupId><artifactId>spotbugs-annotations</artifactId><version>${spotbugs}</version></dependency>
       <dependency><groupId>org.apache.james</groupId><artifactId>apache-mime4j-core</artifactId><version>${mime4j}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle}</version></dependency>
+      <dependency><groupId>org.conscrypt</groupId><artifactId>conscrypt-openjdk-uber</artifactId><version>${conscrypt}</version></dependency>
       <dependency><groupId>com.nimbusds</groupId><artifactId>nimbus-jose-jwt</artifactId><version>${nimbus}</version></dependency>
       <dependency><groupId>no.nav.security</groupId><artifactId>mock-oauth2-server</artifactId><version>${mock-oauth2}</version></dependency>
       <dependency>

@@ -40,7 +40,6 @@ final class CertificateBuilder {
     private static final int TAG_DNS_NAME = 0x82;
     private static final int TAG_IP_ADDRESS = 0x87;
     private static final int TAG_VERSION = 0xa0;
-    private static final int TAG_EXTENSIONS = 0xa3;
 
     private static final byte[] VERSION_3 = element(TAG_VERSION, Der.integer(BigInteger.valueOf(2)));
     private static final byte[] ECDSA_WITH_SHA256 = sequence(oid("1.2.840.10045.4.3.2"));
@@ -135,7 +134,7 @@ final class CertificateBuilder {
     X509Certificate sign(PrivateKey issuer) throws GeneralSecurityException {
         List<byte[]> all = new ArrayList<>(fields);
         if (!extensions.isEmpty()) {
-            all.add(element(TAG_EXTENSIONS, sequence(extensions.toArray(new byte[0][]))));
+            all.add(element(CertificateExtensions.TAG, sequence(extensions.toArray(new byte[0][]))));
         }
         byte[] body = sequence(all.toArray(new byte[0][]));
         byte[] signature = element(Der.BIT_STRING, new byte[1], P256Signatures.signInDer(issuer, body));

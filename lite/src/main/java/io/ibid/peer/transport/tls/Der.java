@@ -2,6 +2,7 @@ package io.ibid.peer.transport.tls;
 
 import java.io.ByteArrayOutputStream;
 import java.math.BigInteger;
+import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -74,13 +75,20 @@ final class Der {
         return element(isShort ? UTC_TIME : GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Returns the content of the next element. The input must be an encoding that the platform has made, and so well-formed. */
+    /**
+     * Returns the content of the next element.
+     *
+     * @throws BufferUnderflowException if the input ends before it
+     */
     static byte[] readContent(ByteBuffer in) {
         in.get();
         int first = in.get() & 0xff;
         int length = first < 0x80 ? first : 0;
         for (int i = 0x80; i < first; i++) {
             length = length << 8 | (in.get() & 0xff);
+        }
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
         }
         byte[] content = new byte[length];
         in.get(content);

@@ -7,7 +7,6 @@ import io.ibid.core.env.Signatures;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -41,8 +40,8 @@ public record PeerCredential(
     /** The certificate extension with the certificate of the {@link #successor}. */
     static final String SUCCESSOR_OID = GRANT_HASH_OID + ".2";
 
-    /** The JDK returns the extension as an octet string that wraps another, each behind a tag and a length. */
-    private static final int CONTENT_OFFSET = 4;
+    /** These extensions are octet strings, whose content follows a tag and a length. */
+    private static final int CONTENT_OFFSET = 2;
 
     public PeerCredential(X509Certificate certificate, Grant grant, X509Certificate authority) {
         this(certificate, grant, authority, null);
@@ -77,20 +76,25 @@ public record PeerCredential(
 
     /** Null if there is none. The handshake proves the key of the outer certificate, so the enclosed one must have the same. */
     private static @Nullable X509Certificate enclosedIn(X509Certificate outer) throws CertificateException {
-        byte[] extension = outer.getExtensionValue(SUCCESSOR_OID);
+        byte[] extension = CertificateExtensions.find(outer, SUCCESSOR_OID);
         if (extension == null) {
             return null;
         }
-        X509Certificate enclosed = Pem.certificate(Der.readContent(ByteBuffer.wrap(extension)));
+        X509Certificate enclosed = Pem.certificate(extension);
         if (!enclosed.getPublicKey().equals(outer.getPublicKey())) {
             throw new CertificateException("the enclosed certificate belongs to another peer");
         }
         return enclosed;
     }
 
+    /** Whether a certificate has the form of a login's. This verifies nothing. */
+    static boolean isOfLogin(X509Certificate certificate) {
+        return CertificateExtensions.find(certificate, GRANT_HASH_OID) != null;
+    }
+
     /** Whether a certificate was issued for this grant. */
     static boolean certifies(X509Certificate certificate, byte[] encodedGrant) {
-        byte[] extension = certificate.getExtensionValue(GRANT_HASH_OID);
+        byte[] extension = CertificateExtensions.find(certificate, GRANT_HASH_OID);
         byte[] hash = Sha256.digest().digest(encodedGrant);
         return extension != null
                 && extension.length == CONTENT_OFFSET + hash.length
@@ -99,7 +103,7 @@ public record PeerCredential(
 
     /** Null if the certificate is from a server that issues none. */
     public @Nullable Attestation attestation() {
-        byte[] extension = certificate.getExtensionValue(ATTESTATION_OID);
+        byte[] extension = CertificateExtensions.find(certificate, ATTESTATION_OID);
         return extension == null || extension.length != CONTENT_OFFSET + Signatures.BYTES
                 ? null
                 : Attestation.of(grant, Arrays.copyOfRange(extension, CONTENT_OFFSET, extension.length));

@@ -8,14 +8,19 @@ import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.stream.ConnectionException;
 import io.ibid.peer.transport.stream.InflowMeter;
 import io.ibid.peer.transport.stream.NetworkErrors;
+import java.io.ByteArrayInputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.SequenceInputStream;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -31,6 +36,9 @@ import org.slf4j.Logger;
 /**
  * Mutual TLS 1.3 between peers. Both present their device key, certified either with the shared key or by their server's CA. Two peers that
  * both have a shared key use it. The choice is negotiated by ALPN; a peer that has only a shared key names no protocol.
+ *
+ * <p>Conscrypt does not tell the protocol during the handshake. So the listener reads the offer itself ({@link ClientHello}), and the
+ * dialler sees the choice in the listener's certificate.
  */
 public final class Tls {
     private static final Logger log = Logs.of(Tls.class);
@@ -38,6 +46,7 @@ public final class Tls {
     private static final String[] VERSIONS = {"TLSv1.3"};
     private static final String BY_SHARED_KEY = "ibid-shared-key";
     private static final String BY_LOGIN = "ibid-login";
+    private static final byte[] UNEXPECTED_MESSAGE_ALERT = {21, 3, 3, 0, 2, 2, 10};
 
     private final KeyPair device;
     private final @Nullable Group group;
@@ -67,55 +76,42 @@ public final class Tls {
 
     /** Runs the handshake. Blocks; the caller closes the socket when it fails. */
     public Secured secure(Socket plain, boolean isDialler, Identity identity) throws IOException {
-        return new Handshake(plain, identity).run(isDialler);
+        return new Handshake(plain, isDialler, identity).run();
     }
 
     /** One handshake. It has a TLS context of its own, so no session is resumed under a certificate that has been replaced since. */
     private final class Handshake {
         private final Socket plain;
+        private final boolean isDialler;
         private final Identity identity;
         private final @Nullable PeerCredential credential;
         private final InflowMeter meter = new InflowMeter();
-        private final SSLSocket socket;
+        private final SSLContext context;
         private boolean isLoginNegotiated;
 
         /** The remote certificate that a trusted CA has signed; null until a handshake by login has verified one. */
         private @Nullable X509Certificate verified;
 
-        Handshake(Socket plain, Identity identity) throws IOException {
+        Handshake(Socket plain, boolean isDialler, Identity identity) throws IOException {
+            this.isDialler = isDialler;
             this.plain = plain;
             this.identity = identity;
             // A group with a shared key stays closed to peers that know only the development token.
             this.credential =
                     group != null && identity.mode() != Identity.Mode.CERTIFIED ? null : identity.credential();
             try {
-                SSLContext context = SSLContext.getInstance("TLS");
+                this.context = SSLContext.getInstance("TLS");
                 context.init(
                         new KeyManager[] {new HandshakeKey(device.getPrivate(), this::ownCertificate)},
                         new TrustManager[] {new PeerTrust(this::verify)},
                         null);
-                // TLS reads the given stream up to its end before it turns to the socket's own, so the meter sees every
-                // byte. It must leave the plain socket open when it fails, for awaitRemoteClose.
-                this.socket = (SSLSocket)
-                        context.getSocketFactory().createSocket(plain, meter.counting(plain.getInputStream()), false);
             } catch (GeneralSecurityException e) {
                 throw new IOException("cannot set up TLS: " + e.getMessage(), e);
             }
         }
 
-        Secured run(boolean isDialler) throws IOException {
-            socket.setUseClientMode(isDialler);
-            SSLParameters parameters = socket.getSSLParameters();
-            parameters.setProtocols(VERSIONS);
-            if (!isDialler) {
-                parameters.setNeedClientAuth(true);
-                socket.setHandshakeApplicationProtocolSelector((unused, offered) -> select(offered));
-            } else if (credential != null) {
-                parameters.setApplicationProtocols(
-                        group == null ? new String[] {BY_LOGIN} : new String[] {BY_SHARED_KEY, BY_LOGIN});
-            }
-            socket.setSSLParameters(parameters);
-            completeInTime();
+        Secured run() throws IOException {
+            SSLSocket socket = completeInTime();
             X509Certificate remote = (X509Certificate) socket.getSession().getPeerCertificates()[0];
             return new Secured(
                     socket,
@@ -126,10 +122,50 @@ public final class Tls {
                     meter);
         }
 
-        /** The empty text means that the listener names no protocol. */
-        private String select(List<String> offered) {
+        private SSLSocket shakeHands() throws IOException {
+            InputStream input = meter.counting(plain.getInputStream());
+            if (!isDialler) {
+                input = negotiate(input);
+            }
+            SSLSocket socket = (SSLSocket)
+                    context.getSocketFactory().createSocket(new LayeredSocket(plain, input), null, 0, false);
+            socket.setUseClientMode(isDialler);
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setProtocols(VERSIONS);
+            parameters.setNeedClientAuth(!isDialler);
+            if (isLoginNegotiated) {
+                parameters.setApplicationProtocols(new String[] {BY_LOGIN});
+            } else if (isDialler && credential != null) {
+                parameters.setApplicationProtocols(
+                        group == null ? new String[] {BY_LOGIN} : new String[] {BY_SHARED_KEY, BY_LOGIN});
+            }
+            socket.setSSLParameters(parameters);
+            socket.startHandshake();
+            return socket;
+        }
+
+        /** Chooses the credential by the dialler's offer, and returns the input with the bytes that this has read put back. */
+        private InputStream negotiate(InputStream input) throws IOException {
+            byte[] received = new byte[0];
+            byte[] buffer = new byte[4 << 10];
+            List<String> offered = null;
+            while (offered == null) {
+                int count = input.read(buffer);
+                if (count < 0) {
+                    throw new EOFException();
+                }
+                received = Arrays.copyOf(received, received.length + count);
+                System.arraycopy(buffer, 0, received, received.length - count, count);
+                offered = ClientHello.offeredProtocols(received);
+            }
+            if (received[0] != ClientHello.HANDSHAKE_RECORD) {
+                // The alert tells a peer without TLS what it lacks. Conscrypt would send none.
+                plain.getOutputStream().write(UNEXPECTED_MESSAGE_ALERT);
+                throw new SSLException("the first bytes are not a TLS handshake");
+            }
             boolean bothHaveSharedKey = group != null && offered.contains(BY_SHARED_KEY);
-            return credential != null && offered.contains(BY_LOGIN) && !bothHaveSharedKey ? BY_LOGIN : "";
+            isLoginNegotiated = credential != null && offered.contains(BY_LOGIN) && !bothHaveSharedKey;
+            return new SequenceInputStream(new ByteArrayInputStream(received), input);
         }
 
         /** The shared key, unless this handshake uses the certificates of logins. */
@@ -137,13 +173,7 @@ public final class Tls {
             return isLoginNegotiated ? null : group;
         }
 
-        /** The socket knows the protocol by the time it asks for a certificate or shows one, and only while the handshake runs. */
-        private void readProtocol() {
-            isLoginNegotiated = BY_LOGIN.equals(socket.getHandshakeApplicationProtocol());
-        }
-
         private @Nullable X509Certificate ownCertificate() {
-            readProtocol();
             Group chosen = chosenGroup();
             if (chosen != null) {
                 return chosen.certificate();
@@ -152,7 +182,9 @@ public final class Tls {
         }
 
         private void verify(X509Certificate remote) throws CertificateException {
-            readProtocol();
+            if (isDialler) {
+                isLoginNegotiated = credential != null && PeerCredential.isOfLogin(remote);
+            }
             Group chosen = chosenGroup();
             if (chosen != null) {
                 requireSigned(
@@ -167,11 +199,11 @@ public final class Tls {
         }
 
         /** A read timeout would bound each read and not the handshake, so a timer closes the plain socket. */
-        private void completeInTime() throws IOException {
+        private SSLSocket completeInTime() throws IOException {
             CompletableFuture<Boolean> isLate = new CompletableFuture<>();
             Platform.current().startIo("ibid-tls-timeout", () -> closeIfLate(isLate));
             try {
-                socket.startHandshake();
+                return shakeHands();
             } catch (IOException failed) {
                 log.debug("TLS handshake with {} failed: {}", plain, failed.toString());
                 Throwable rejection = NetworkErrors.find(failed, CertificateException.class);

@@ -26,8 +26,9 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** One end of a tunnel's mutual TLS 1.3, on the JDK's {@link SSLEngine}. It has a context of its own, so no session is ever resumed. */
+/** One end of a tunnel's mutual TLS 1.3, on the platform's {@link SSLEngine}. It has a context of its own, so no session is ever resumed. */
 final class TunnelSession implements TunnelSecurity.Session {
+    private static final String NO_TUNNEL = "the remote peer does not speak the protocol of tunnels";
 
     /**
      * One way in which two peers can authenticate each other.
@@ -51,6 +52,9 @@ final class TunnelSession implements TunnelSecurity.Session {
     /** The beginning of a TLS record. */
     private byte[] unread = new byte[0];
 
+    /** Chosen by the offer in the {@link ClientHello} on the side that accepts, and by the responder's certificate on the other. */
+    private @Nullable Trust chosen;
+
     private @Nullable Remote remote;
     private boolean hasHandshakeEnded;
 
@@ -66,37 +70,58 @@ final class TunnelSession implements TunnelSecurity.Session {
                     null);
             this.engine = context.createSSLEngine();
             engine.setUseClientMode(responder != null);
-            SSLParameters parameters = engine.getSSLParameters();
-            parameters.setProtocols(new String[] {"TLSv1.3"});
-            parameters.setNeedClientAuth(true);
-            parameters.setApplicationProtocols(
-                    trusts.stream().map(Trust::protocol).toArray(String[]::new));
-            engine.setSSLParameters(parameters);
-            engine.beginHandshake();
+            if (responder != null) {
+                begin(trusts);
+            }
         } catch (GeneralSecurityException | SSLException e) {
             throw failed(e);
         }
     }
 
-    /** Null if the remote peer has named no protocol. */
-    private @Nullable Trust negotiated() {
-        String protocol = engine.getHandshakeApplicationProtocol();
-        return trusts.stream()
-                .filter(trust -> trust.protocol().equals(protocol))
+    private void begin(List<Trust> offered) throws SSLException {
+        SSLParameters parameters = engine.getSSLParameters();
+        parameters.setProtocols(new String[] {"TLSv1.3"});
+        parameters.setNeedClientAuth(true);
+        parameters.setApplicationProtocols(offered.stream().map(Trust::protocol).toArray(String[]::new));
+        engine.setSSLParameters(parameters);
+        engine.beginHandshake();
+    }
+
+    /** Begins the handshake on the side that accepts. Returns false while the offer is incomplete. */
+    private boolean acceptOffer(byte[] received) throws SSLException {
+        List<String> offered = ClientHello.offeredProtocols(received);
+        if (offered == null) {
+            return false;
+        }
+        Trust trust = trusts.stream()
+                .filter(each -> offered.contains(each.protocol()))
                 .findFirst()
-                .orElse(null);
+                .orElseThrow(
+                        () -> new SSLException("the remote peer has no kind of credential that this peer accepts"));
+        chosen = trust;
+        begin(List.of(trust));
+        return true;
     }
 
     private @Nullable X509Certificate ownCertificate() {
-        Trust trust = negotiated();
-        return trust == null ? null : trust.own();
+        return chosen == null ? null : chosen.own();
+    }
+
+    /** Runs before the last flight of the handshake leaves, so that a relay cannot splice this tunnel into a link. */
+    private void requireProtocol() throws SSLException {
+        if (chosen == null || !chosen.protocol().equals(engine.getApplicationProtocol())) {
+            throw new SSLException(NO_TUNNEL);
+        }
     }
 
     private void verify(X509Certificate certificate) throws CertificateException {
-        Trust trust = negotiated();
-        if (trust == null) {
-            throw new CertificateException("the remote peer does not speak the protocol of tunnels");
-        }
+        Trust trust = chosen != null
+                ? chosen
+                : trusts.stream()
+                        .filter(each -> PeerCredential.isOfLogin(each.own()) == PeerCredential.isOfLogin(certificate))
+                        .findFirst()
+                        .orElseThrow(() -> new CertificateException(NO_TUNNEL));
+        chosen = trust;
         byte[] key = PublicPoint.of((ECPublicKey) certificate.getPublicKey());
         if (responder != null && !Arrays.equals(key, responder.bytes())) {
             throw new CertificateException("another peer answered in place of " + responder);
@@ -119,7 +144,8 @@ final class TunnelSession implements TunnelSecurity.Session {
         ByteArrayOutputStream encrypted = new ByteArrayOutputStream();
         ByteArrayOutputStream decrypted = new ByteArrayOutputStream();
         try {
-            for (boolean hasProgressed = true; hasProgressed; ) {
+            boolean hasBegun = responder != null || chosen != null || acceptOffer(incoming.array());
+            for (boolean hasProgressed = hasBegun; hasProgressed; ) {
                 HandshakeStatus status = engine.getHandshakeStatus();
                 if (status == HandshakeStatus.NEED_TASK) {
                     engine.getDelegatedTask().run();
@@ -144,7 +170,10 @@ final class TunnelSession implements TunnelSecurity.Session {
         if (result.getStatus() == SSLEngineResult.Status.BUFFER_OVERFLOW) {
             throw new SSLException("the remote peer has sent an oversized record");
         }
-        hasHandshakeEnded |= result.getHandshakeStatus() == HandshakeStatus.FINISHED;
+        if (result.getHandshakeStatus() == HandshakeStatus.FINISHED) {
+            requireProtocol();
+            hasHandshakeEnded = true;
+        }
         out.write(record.array(), record.arrayOffset(), record.position());
         record.clear();
         return result.bytesConsumed() > 0 || result.bytesProduced() > 0;

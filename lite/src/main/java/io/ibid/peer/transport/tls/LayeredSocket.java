@@ -1,0 +1,75 @@
+package io.ibid.peer.transport.tls;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.Socket;
+import java.net.SocketException;
+import java.net.SocketImpl;
+
+/**
+ * What TLS sees of a connected socket: its output, and an input of our choice. It has no descriptor that a provider could read past that
+ * input, and TLS cannot close the socket through it.
+ */
+@SuppressWarnings("UnsynchronizedOverridesSynchronized")
+final class LayeredSocket extends Socket {
+    private final Socket plain;
+    private final InputStream input;
+
+    LayeredSocket(Socket plain, InputStream input) throws SocketException {
+        super((SocketImpl) null);
+        this.plain = plain;
+        this.input = input;
+    }
+
+    @Override
+    public InputStream getInputStream() {
+        return input;
+    }
+
+    @Override
+    public OutputStream getOutputStream() throws IOException {
+        return plain.getOutputStream();
+    }
+
+    @Override
+    public boolean isConnected() {
+        return true;
+    }
+
+    @Override
+    public boolean isClosed() {
+        return plain.isClosed();
+    }
+
+    @Override
+    public int getSoLinger() {
+        return -1;
+    }
+
+    @Override
+    public int getSoTimeout() throws SocketException {
+        return plain.getSoTimeout();
+    }
+
+    @Override
+    public void setSoTimeout(int timeoutMs) throws SocketException {
+        plain.setSoTimeout(timeoutMs);
+    }
+
+    @Override
+    public void shutdownInput() {}
+
+    @Override
+    public void shutdownOutput() throws IOException {
+        plain.shutdownOutput();
+    }
+
+    @Override
+    public boolean isOutputShutdown() {
+        return plain.isOutputShutdown();
+    }
+
+    @Override
+    public void close() {}
+}
