@@ -26,7 +26,9 @@ final class BatchForm {
             if (operation instanceof Batch.Put put) {
                 bytes += bytes(put.value());
             }
-            Reserved.reject(operation.key());
+            if (Reserved.holds(operation.key())) {
+                throw new IllegalArgumentException("the key belongs to the storage itself");
+            }
         }
         ByteBuffer form = ByteBuffer.allocate(Math.toIntExact(bytes)).order(ByteOrder.LITTLE_ENDIAN);
         form.putLong(0).putInt(batch.operations().size());

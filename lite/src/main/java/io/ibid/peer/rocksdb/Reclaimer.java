@@ -72,7 +72,7 @@ final class Reclaimer implements AutoCloseable {
     }
 
     /** Called before each write, which fails if this throws. */
-    void beforeWrite(long bytes) {
+    void beforeWrite(int bytes) {
         long total = writtenBytes.addAndGet(bytes);
         if (DiskThreshold.MEMTABLE_REMOVAL_CHECK_BYTES.isReachedBy(total - countedAt)) {
             countedAt = total;
@@ -82,11 +82,6 @@ final class Reclaimer implements AutoCloseable {
             }
         }
         setTimer();
-    }
-
-    /** Lends the thread, which leaves RocksDB before that is closed. A task that comes later is dropped. */
-    void execute(Runnable task) {
-        thread.execute(task);
     }
 
     void snapshotClosed() {

@@ -35,7 +35,6 @@ final class Settings implements AutoCloseable {
     final Options options;
 
     final long tableFileBytes;
-    final long memtableBytes;
 
     /** Half a memtable, so that a journal file is free again soon after it is full. */
     final long journalFileBytes;
@@ -47,7 +46,7 @@ final class Settings implements AutoCloseable {
     final MemtableWrites unlogged = new MemtableWrites();
 
     Settings(Profile profile) {
-        memtableBytes = DiskThreshold.MEMTABLE_BYTES.cap(profile.writeBufferBytes);
+        long memtableBytes = DiskThreshold.MEMTABLE_BYTES.cap(profile.writeBufferBytes);
         tableFileBytes = DiskThreshold.SST_FILE_BYTES.cap(profile.tableFileBytes);
         memtableFilterBytes = (long) (memtableBytes * MEMORY_BLOOM_SHARE);
         journalFileBytes = Math.min(DiskThreshold.JOURNAL_FILE_BYTES.value(), memtableBytes / 2);
