@@ -23,7 +23,7 @@
   <modules>
     <module>testkit</module>
     <module>core</module>
-    <module>lite</module>
+    <module>peer</module>
     <module>simulation</module>
     <module>server</module>
     <module>testbed</module>

@@ -12,7 +12,7 @@ fuzz        JazzerTest                        Jazzer on the parsers that face th
 simulation  ^simulation/                      meshes of 1,000 peers, failovers and scenarios in the simulator
 queries     ^core/.*/(query|live)/            generated statements and observers against their oracles
 core        ^core/                            damaged stored formats, and models of the store
-peer        ^(lite|peer)/                      the SDK with small heaps, kills and meshes of 50
+peer        ^peer/                            the SDK with small heaps, kills and meshes of 50
 bench       ^bench/|BenchmarksTest            the benchmarks at small sizes
 cluster     ^cluster/|/failover/|ObjectStore  Kafka, S3 and failovers of real servers
 links       Links?Test|Trickling|/LanTest     slow and breaking links, and meshes in network namespaces

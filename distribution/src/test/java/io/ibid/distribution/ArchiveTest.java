@@ -84,7 +84,7 @@ class ArchiveTest {
     @Test
     void the_class_path_has_the_sdk_and_exactly_its_dependencies() throws Exception {
         Path listed = Project.ROOT
-                .resolve("lite")
+                .resolve("peer")
                 .resolve(Project.ROOT.resolve("distribution").relativize(ARCHIVES));
         String expected =
                 Files.readString(listed.resolve("classpath")).strip() + ":ibid-peer-" + Project.VERSION + ".jar";

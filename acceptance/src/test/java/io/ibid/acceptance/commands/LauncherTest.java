@@ -212,7 +212,7 @@ class LauncherTest {
     private Map<String, String> withFakeMaven(Path jdk, Map<String, String> overrides) throws IOException {
         writeScript(jdk.resolve("bin/mvn"), """
             echo "Apache Maven 3.9.0"
-            for target in cli/target/fast lite/target/fast; do
+            for target in cli/target/fast peer/target/fast; do
               mkdir -p $target && touch $target/empty.jar $target/classpath
             done""");
         Map<String, String> environment = new HashMap<>();
