@@ -104,7 +104,8 @@ public final class MdnsDiscovery implements Discovery {
     /** After sleep every endpoint is replaced: switches have forgotten its multicast membership, and neighbours its service. */
     private void scan(long intervalMs) throws IOException {
         long wallMs = System.currentTimeMillis();
-        boolean hasSlept = SLEEP_GAP_MS.isExceededBy(Math.abs(wallMs - lastScanWallMs) - intervalMs);
+        long extraWaitMs = intervalMs - SCAN_INTERVAL_MS;
+        boolean hasSlept = SLEEP_GAP_MS.isExceededBy(Math.abs(wallMs - lastScanWallMs) - extraWaitMs);
         lastScanWallMs = wallMs;
         Map<String, MdnsEndpoint> current = new LinkedHashMap<>();
         for (LocalInterface local : LocalInterface.scan(filter)) {
