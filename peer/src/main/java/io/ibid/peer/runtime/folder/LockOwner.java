@@ -54,6 +54,9 @@ record LockOwner(long pid, String signature) {
         if (isThisProcess()) {
             return false; // the JVM itself knows the locks of all its class loaders
         }
+        if (Files.exists(Path.of("/proc/self/task", Long.toString(pid)))) {
+            return false; // a thread of this process has reused the id, and would show our own descriptor
+        }
         try (DirectoryStream<Path> descriptors = Files.newDirectoryStream(Path.of("/proc", Long.toString(pid), "fd"))) {
             for (Path descriptor : descriptors) {
                 if (isSameFile(descriptor, file)) {
