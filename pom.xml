@@ -23,6 +23,7 @@
   <modules>
     <module>testkit</module>
     <module>core</module>
+    <module>lite</module>
     <module>peer</module>
     <module>simulation</module>
     <module>server</module>
@@ -110,6 +111,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ibid</groupId><artifactId>ibid-server</artifactId><version>${project.version}</version></dependency>

@@ -8,7 +8,7 @@
   </parent>
   <artifactId>ibid-peer</artifactId>
   <name>Ibid peer</name>
-  <description>Ibid's Java SDK: an embedded, offline-first document database that syncs peer to peer and with a server.</description>
+  <description>Ibid's Java SDK with RocksDB: an embedded, offline-first document database that syncs peer to peer and with a server.</description>
 
   <properties>
     <!-- Many of these tests wait for time limits to pass. -->
@@ -16,12 +16,8 @@
   </properties>
 
   <dependencies>
-    <dependency><groupId>io.ibid</groupId><artifactId>ibid-core</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
-    <dependency><groupId>org.jmdns</groupId><artifactId>jmdns</artifactId></dependency>
-    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
-    <!-- Unused here. Ditto's SDK brings these annotations, so applications use them without declaring them. -->
-    <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
     <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><scope>test</scope></dependency>
     <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><scope>test</scope></dependency>
@@ -36,40 +32,6 @@
   <build>
     <plugins>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
-      <!-- The comments of the API are held to what Javadoc takes without a warning; this costs the compiler next to nothing. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-Xdoclint:all/protected,-missing</arg>
-                <arg>-Xdoclint/package:io.ibid,io.ibid.legacy,io.ibid.serialization,io.ibid.transports</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- Which commit this is, for system:system_info. -->
-      <plugin>
-        <groupId>io.github.git-commit-id</groupId>
-        <artifactId>git-commit-id-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>commit</id>
-            <goals><goal>revision</goal></goals>
-            <configuration>
-              <generateGitPropertiesFile>true</generateGitPropertiesFile>
-              <generateGitPropertiesFilename>${project.build.outputDirectory}/io/ibid/peer/release.properties</generateGitPropertiesFilename>
-              <includeOnlyProperties><includeOnlyProperty>^git.commit.id$</includeOnlyProperty></includeOnlyProperties>
-              <commitIdGenerationMode>flat</commitIdGenerationMode>
-              <failOnNoGitDirectory>false</failOnNoGitDirectory>
-              <useNativeGit>false</useNativeGit>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- ArchiveTest compares `ibid classpath` with this list. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

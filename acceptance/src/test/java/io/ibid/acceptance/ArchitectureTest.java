@@ -36,20 +36,21 @@ class ArchitectureTest {
     /** Each module with main code, and the modules that this code may use. */
     private static final Map<String, String> MODULES = Map.ofEntries(
             Map.entry("core", ""),
-            Map.entry("peer", "core"),
-            Map.entry("kotlin", "peer"),
-            Map.entry("server", "peer core"),
-            Map.entry("cluster", "server peer core"),
-            Map.entry("transfer", "server peer core"),
+            Map.entry("lite", "core"),
+            Map.entry("peer", "lite core"),
+            Map.entry("kotlin", "lite"),
+            Map.entry("server", "peer lite core"),
+            Map.entry("cluster", "server peer lite core"),
+            Map.entry("transfer", "server peer lite core"),
             Map.entry("simulation", "core"),
-            Map.entry("testbed", "peer core"),
+            Map.entry("testbed", "peer lite core"),
             Map.entry("testkit", ""),
-            Map.entry("bench", "testbed cluster server peer core"),
-            Map.entry("cli", "bench simulation testbed transfer cluster server peer core"));
+            Map.entry("bench", "testbed cluster server peer lite core"),
+            Map.entry("cli", "bench simulation testbed transfer cluster server peer lite core"));
 
     /** The subpackages of a module, and a dot for its own package. Each may use only those after it. */
     private static final Map<String, String> LAYERS = Map.of(
-            "peer", "sdk runtime discovery transport rocksdb logging journal disk platform threshold .",
+            "peer", "sdk runtime discovery transport rocksdb engine logging journal disk platform threshold .",
             "server",
                     ". forward admin feed transfer api metrics sync auth audit console filter routing admission database http tls threshold",
             "cluster", "node feed objects replica control placement .",
@@ -101,7 +102,10 @@ class ArchitectureTest {
     }
 
     private static String moduleOf(String name) {
-        return SDK.contains(name) ? "peer" : part(name, 2);
+        if (SDK.contains(name) || part(name, 2).equals("peer")) {
+            return layerOf(name).equals("rocksdb") ? "peer" : "lite";
+        }
+        return part(name, 2);
     }
 
     private static String layerOf(String name) {
@@ -193,7 +197,7 @@ class ArchitectureTest {
 
     /** The core keeps what the simulator must reach inside it: {@code Tuning}, with its ablations and its coverage. */
     @ParameterizedTest
-    @ValueSource(strings = {"core", "peer", "server", "cluster", "kotlin", "transfer"})
+    @ValueSource(strings = {"core", "lite", "peer", "server", "cluster", "kotlin", "transfer"})
     void a_library_carries_no_test_gear(String module) throws IOException {
         for (Path source : sources(module)) {
             assertThat(TEST_GEAR.matcher(Files.readString(source)).results().map(match -> match.group()))

@@ -1,6 +1,6 @@
 package io.ibid.acceptance.commands;
 
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.simulation.contract.StorageContract;
 import java.nio.file.Path;

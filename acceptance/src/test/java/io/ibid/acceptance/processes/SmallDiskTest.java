@@ -7,7 +7,7 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.testkit.Wait;
 import java.io.IOException;

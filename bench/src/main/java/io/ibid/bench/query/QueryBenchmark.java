@@ -12,7 +12,7 @@ import io.ibid.bench.side.PutSizes;
 import io.ibid.bench.side.QuerySide;
 import io.ibid.bench.side.RocksSide;
 import io.ibid.bench.side.SqliteSide;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

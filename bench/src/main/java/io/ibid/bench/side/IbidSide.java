@@ -4,7 +4,7 @@ import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents.Document;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;

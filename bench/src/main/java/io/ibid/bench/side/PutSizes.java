@@ -2,7 +2,7 @@ package io.ibid.bench.side;
 
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

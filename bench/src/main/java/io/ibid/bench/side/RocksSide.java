@@ -4,7 +4,7 @@ import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

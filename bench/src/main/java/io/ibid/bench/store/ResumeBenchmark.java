@@ -22,7 +22,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import java.io.IOException;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.ibid.bench.store;
 
 import io.ibid.bench.Benchmark;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import java.util.ArrayList;
 import java.util.List;
 

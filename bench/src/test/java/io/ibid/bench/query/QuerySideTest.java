@@ -7,7 +7,7 @@ import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
 import io.ibid.bench.side.IbidSide;
 import io.ibid.bench.side.SqliteSide;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.ibid.bench.side.PutSizes;
 import io.ibid.bench.side.RocksSide;
 import io.ibid.bench.side.SqliteSide;
 import io.ibid.bench.side.StoreSide;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

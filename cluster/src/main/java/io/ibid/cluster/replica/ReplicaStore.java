@@ -9,7 +9,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.peer.disk.DurableFile;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;

@@ -2,7 +2,7 @@ package io.ibid.cluster.replica;
 
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;

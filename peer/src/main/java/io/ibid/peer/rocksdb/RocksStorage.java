@@ -7,6 +7,7 @@ import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.engine.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

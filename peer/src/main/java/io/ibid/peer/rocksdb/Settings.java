@@ -1,6 +1,7 @@
 package io.ibid.peer.rocksdb;
 
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.peer.engine.Profile;
 import java.util.Objects;
 import java.util.Properties;
 import org.rocksdb.BlockBasedTableConfig;

@@ -6,6 +6,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.check.BatchedWrites;
 import io.ibid.peer.disk.Damage;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.journal.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;

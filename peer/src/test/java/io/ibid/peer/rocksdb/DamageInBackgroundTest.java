@@ -7,6 +7,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.peer.engine.Profile;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;

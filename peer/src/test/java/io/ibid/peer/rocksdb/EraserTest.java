@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Keys;
+import io.ibid.peer.engine.Profile;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.peer.engine.Profile;
 import io.ibid.testkit.Command;
 import java.io.BufferedReader;
 import java.io.IOException;

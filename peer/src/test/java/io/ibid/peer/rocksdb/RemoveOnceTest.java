@@ -3,6 +3,7 @@ package io.ibid.peer.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.peer.engine.Profile;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -9,6 +9,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.peer.engine.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -12,7 +12,7 @@ import io.ibid.core.mesh.Candidate;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.runtime.LogLines;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;

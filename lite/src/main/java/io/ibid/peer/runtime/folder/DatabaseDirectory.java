@@ -11,7 +11,6 @@ import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.peer.disk.Damage;
-import io.ibid.peer.rocksdb.RocksStorage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -109,7 +108,7 @@ public final class DatabaseDirectory implements AutoCloseable {
             throw new IbidException(
                     ErrorCode.STORE_CORRUPT, "the store " + store + " or its file CURRENT is missing" + Damage.REMEDY);
         }
-        return Store.cached(new RocksStorage(store, options.profile()), memory);
+        return Store.cached(StoreKind.ROCKSDB.engine().open(store, options.profile()), memory);
     }
 
     /** RocksDB gets paths in the JVM's own form of UTF-8, which differs in these characters, and does not find them. */

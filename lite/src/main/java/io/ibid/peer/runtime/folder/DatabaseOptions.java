@@ -12,7 +12,7 @@ import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.transport.tls.SharedKey;
 import java.nio.file.Path;
 import java.util.Locale;

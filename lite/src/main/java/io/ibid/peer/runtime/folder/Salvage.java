@@ -11,9 +11,8 @@ import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
-import io.ibid.peer.rocksdb.Profile;
-import io.ibid.peer.rocksdb.RocksStorage;
-import io.ibid.peer.rocksdb.StorageSalvage;
+import io.ibid.peer.engine.Profile;
+import io.ibid.peer.engine.StoreEngine;
 import io.ibid.peer.runtime.thread.SecureRandomness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -121,9 +120,10 @@ public final class Salvage {
     }
 
     private long rebuild(StoreIdentity identity, SalvageReport report) throws IOException {
-        try (Storage readable = RocksStorage.scratch(work.resolve("readable"));
-                Storage rebuilt = new RocksStorage(work.resolve(STORE), Profile.SMALL)) {
-            boolean isComplete = new StorageSalvage(store, readable, Rebuild::version, report::loss).run();
+        StoreEngine engine = StoreKind.ROCKSDB.engine();
+        try (Storage readable = engine.scratch(work.resolve("readable"));
+                Storage rebuilt = engine.open(work.resolve(STORE), Profile.SMALL)) {
+            boolean isComplete = engine.salvage(store, readable, Rebuild::version, report::loss);
             long documents = Rebuild.run(readable, isComplete, rebuilt, identity, new SecureRandomness(), report);
             dropDamagedContents(rebuilt, report);
             return documents;

@@ -3,7 +3,6 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.peer.rocksdb.RocksStorage;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +27,7 @@ final class ScratchStorage implements Storage {
         }
         Storage opened = storage;
         if (opened == null) {
-            opened = RocksStorage.scratch(directory);
+            opened = StoreKind.ROCKSDB.engine().scratch(directory);
             storage = opened;
         }
         return opened;

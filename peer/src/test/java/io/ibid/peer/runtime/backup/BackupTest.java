@@ -12,7 +12,7 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;

@@ -9,7 +9,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.value.Value;
-import io.ibid.peer.rocksdb.Profile;
+import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.BlockingLocalState;

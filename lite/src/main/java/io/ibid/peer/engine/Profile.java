@@ -1,4 +1,4 @@
-package io.ibid.peer.rocksdb;
+package io.ibid.peer.engine;
 
 /**
  * How much memory and how many threads a store may use. Both profiles write the same files: a directory may be opened with either.
@@ -11,15 +11,15 @@ public enum Profile {
     SERVER(64 << 20, 8 << 10, 64 << 20, 4);
 
     /** What is gathered in memory before it becomes a file. The journal to replay after a crash is at most four times this. */
-    final long writeBufferBytes;
+    public final long writeBufferBytes;
 
     /** What one read has to check: small blocks favour point reads, large ones scans. */
-    final long blockBytes;
+    public final long blockBytes;
 
-    final long tableFileBytes;
+    public final long tableFileBytes;
 
     /** Flushes and compactions at once. */
-    final int backgroundJobs;
+    public final int backgroundJobs;
 
     Profile(long writeBufferBytes, long blockBytes, long tableFileBytes, int backgroundJobs) {
         this.writeBufferBytes = writeBufferBytes;

@@ -1,0 +1,32 @@
+package io.ibid.peer.rocksdb;
+
+import io.ibid.core.storage.Storage;
+import io.ibid.peer.engine.Profile;
+import io.ibid.peer.engine.StoreEngine;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.function.Consumer;
+import java.util.function.ToLongBiFunction;
+
+/**
+ * What ibid-peer adds to ibid-lite. {@code StoreKind} loads this class by its name, which works in a merged jar without service files. It
+ * is also declared as a service, so that the module system resolves it and tools that shrink jars keep it.
+ */
+public final class RocksEngine implements StoreEngine {
+    @Override
+    public Storage open(Path directory, Profile profile) {
+        return new RocksStorage(directory, profile);
+    }
+
+    @Override
+    public Storage scratch(Path directory) {
+        return RocksStorage.scratch(directory);
+    }
+
+    @Override
+    public boolean salvage(
+            Path directory, Storage target, ToLongBiFunction<byte[], byte[]> version, Consumer<String> report)
+            throws IOException {
+        return new StorageSalvage(directory, target, version, report).run();
+    }
+}
