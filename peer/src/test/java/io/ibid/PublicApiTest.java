@@ -13,6 +13,8 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,21 +75,16 @@ class PublicApiTest {
     }
 
     private static List<Class<?>> classesIn(String folder) throws IOException, URISyntaxException {
-        Path root = Path.of(
+        Path library = Path.of(
                 Ditto.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        List<Class<?>> classes = new ArrayList<>();
-        try (Stream<Path> files = Files.list(root.resolve(folder))) {
-            for (Path file : files.filter(it -> it.toString().endsWith(".class"))
+        try (FileSystem jar = Files.isDirectory(library) ? null : FileSystems.newFileSystem(library);
+                Stream<Path> files = Files.list(jar == null ? library.resolve(folder) : jar.getPath(folder))) {
+            return files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.endsWith(".class") && !name.equals("package-info.class"))
                     .sorted()
-                    .toList()) {
-                String name = folder.replace('/', '.') + "."
-                        + file.getFileName().toString().replace(".class", "");
-                if (!name.endsWith("package-info")) {
-                    classes.add(load(name));
-                }
-            }
+                    .<Class<?>>map(name -> load(folder.replace('/', '.') + "." + name.replace(".class", "")))
+                    .toList();
         }
-        return classes;
     }
 
     private static Class<?> load(String name) {

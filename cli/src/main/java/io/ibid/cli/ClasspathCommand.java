@@ -9,6 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
 /** {@code ./ibid classpath}: those jars of this process that an app with the SDK needs. */
@@ -18,23 +19,28 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExample:%n",
         footer = "  jshell --class-path \"$(./ibid classpath)\"")
 final class ClasspathCommand implements Callable<Integer> {
-    /** {@code ArchiveTest} compares this with the dependencies of ibid-peer. The other jars would replace an app's logging, for example. */
-    private static final Pattern SDK_JAR =
-            Pattern.compile("(ibid-(peer|core)|rocksdbjni|slf4j-api|re2j|jmdns|jspecify|annotations"
-                    + "|jackson-(core|databind|annotations))-[0-9].*\\.jar");
+    /** {@code ArchiveTest} compares these with the artifacts' dependencies. The other jars would replace an app's logging, for example. */
+    private static final String LITE_JARS =
+            "ibid-(lite|core)|slf4j-api|re2j|jmdns|jspecify|annotations|jackson-(core|databind|annotations)";
+
+    private static final String PEER_JARS = LITE_JARS + "|ibid-peer|rocksdbjni";
+
+    @Option(names = "--lite", description = "Print that of ibid-lite, which has the same API and no native code.")
+    private boolean isLite;
 
     @Spec
     private CommandSpec spec;
 
     @Override
     public Integer call() {
+        Pattern wanted = Pattern.compile("(" + (isLite ? LITE_JARS : PEER_JARS) + ")-[0-9].*\\.jar");
         String jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(entry -> Path.of(entry).toAbsolutePath().normalize())
                 .filter(file ->
-                        SDK_JAR.matcher(String.valueOf(file.getFileName())).matches())
+                        wanted.matcher(String.valueOf(file.getFileName())).matches())
                 .map(Path::toString)
                 .collect(Collectors.joining(File.pathSeparator));
-        if (!jars.contains("ibid-peer-")) {
+        if (!jars.contains("ibid-lite-")) {
             throw CommandFailure.usage("this process does not run from Ibid's jars; use the launcher: ibid classpath");
         }
         spec.commandLine().getOut().println(jars);

@@ -20,6 +20,7 @@ import io.ibid.cli.checkout.TestCommand;
 import io.ibid.cli.config.Configuration;
 import io.ibid.cli.data.BackupCommand;
 import io.ibid.cli.data.CheckCommand;
+import io.ibid.cli.data.ConvertCommand;
 import io.ibid.cli.data.DqlCommand;
 import io.ibid.cli.data.ExportCommand;
 import io.ibid.cli.data.ImportCommand;
@@ -82,6 +83,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             BackupCommand.class,
             RestoreCommand.class,
             CheckCommand.class,
+            ConvertCommand.class,
             KeygenCommand.class,
             KafkaCommand.class,
             ClasspathCommand.class,

@@ -1,8 +1,5 @@
 package io.ibid.cli.data;
 
-import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
-
-import io.ibid.cli.terminal.Console;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.backup.BackupFile;
 import io.ibid.peer.runtime.backup.Manifest;
@@ -13,16 +10,12 @@ import io.ibid.transfer.message.FileErrors;
 import io.ibid.transfer.message.Printable;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -76,42 +69,16 @@ public final class RestoreCommand implements Callable<Integer> {
                     data,
                     salvage ? Restore.OnDamage.SALVAGE : Restore.OnDamage.REFUSE,
                     new RestoredCredentials(voidsCredentials, Instant.now().truncatedTo(ChronoUnit.MILLIS)));
-            backup.manifest().databaseIds().forEach(id -> giveToOwnerOfDataFolder(data.resolve(id)));
+            backup.manifest()
+                    .databaseIds()
+                    .forEach(id -> FolderOwner.give(
+                            data.resolve(id), data, spec.commandLine().getErr()));
             report(backup.manifest(), notes);
             return 0;
         } catch (IbidException e) {
             throw failure(String.valueOf(e.getMessage()));
         } catch (IOException e) {
             throw failure(FileErrors.reason(e));
-        }
-    }
-
-    /** The server runs as the owner of its data folder, and cannot open what another user, such as root, has restored. */
-    private void giveToOwnerOfDataFolder(Path database) {
-        if (Files.getFileAttributeView(data, PosixFileAttributeView.class) == null) {
-            return; // on Windows, files inherit the folder's rights
-        }
-        try {
-            PosixFileAttributes wanted = Files.readAttributes(data, PosixFileAttributes.class);
-            if (!Files.getOwner(database, NOFOLLOW_LINKS).equals(wanted.owner())) {
-                changeOwner(database, wanted);
-            }
-        } catch (IOException | UncheckedIOException e) {
-            Console.warning(
-                    spec.commandLine().getErr(),
-                    "cannot give " + database + " to the owner of " + data + ", so only this user can serve it;"
-                            + " for another user, run chown -R USER: " + database + " (" + e.getMessage() + ")");
-        }
-    }
-
-    /** Changes each folder after its files, so that the new owner cannot replace them meanwhile. */
-    private static void changeOwner(Path folder, PosixFileAttributes wanted) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.toList().reversed()) {
-                var view = Files.getFileAttributeView(file, PosixFileAttributeView.class, NOFOLLOW_LINKS);
-                view.setOwner(wanted.owner());
-                view.setGroup(wanted.group());
-            }
         }
     }
 

@@ -1,9 +1,9 @@
 package io.ibid.cli.options;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.transfer.message.CommandFailure;
-import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 
@@ -15,7 +15,7 @@ public final class DataFolder {
     private DataFolder() {}
 
     public static boolean isDatabase(Path folder) {
-        return Files.isDirectory(folder.resolve("ditto_store"));
+        return DatabaseDirectory.hasStore(folder);
     }
 
     /**

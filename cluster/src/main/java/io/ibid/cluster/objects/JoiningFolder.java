@@ -9,7 +9,6 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.Residence;
-import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -170,8 +169,9 @@ final class JoiningFolder {
 
     /** Opens the store itself, because a folder that is marked as a replica opens only for reading. */
     private void withStore(Consumer<Storage> task) {
-        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(path, id());
-                Storage storage = new RocksStorage(path.resolve("ditto_store"), options.profile())) {
+        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options);
+                Storage storage =
+                        DatabaseDirectory.engine(options).open(path.resolve("ditto_store"), options.profile())) {
             task.accept(storage);
         }
     }

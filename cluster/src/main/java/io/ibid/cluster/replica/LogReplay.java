@@ -9,7 +9,7 @@ import io.ibid.core.replication.DivergenceException;
 import io.ibid.core.replication.Replication;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
-import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.peer.runtime.thread.SecureRandomness;
@@ -63,7 +63,7 @@ public final class LogReplay {
 
     private boolean tryFrom(Consumer<Storage> load, Consumer<Snapshot> task) {
         FileTree.delete(staging);
-        try (RocksStorage store = new RocksStorage(staging, options.profile())) {
+        try (Storage store = DatabaseDirectory.engine(options).open(staging, options.profile())) {
             try {
                 load.accept(store);
                 readToEnd(store);

@@ -10,7 +10,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.engine.Profile;
-import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.peer.engine.StoreEngine;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileTree;
@@ -20,7 +20,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The locked folder of a replica and the RocksDB in it, which stay open from term to term. One thread writes, replaces and closes the store;
+ * The locked folder of a replica and the store in it, which stay open from term to term. One thread writes, replaces and closes the store;
  * any thread may take snapshots.
  */
 final class ReplicaStore implements AutoCloseable {
@@ -30,8 +30,9 @@ final class ReplicaStore implements AutoCloseable {
     private final Path folder;
     private final Profile profile;
     private final DatabaseDirectory.Lock lock;
+    private final StoreEngine engine;
     /** Null while it is being replaced, and when closed. */
-    private @Nullable RocksStorage storage;
+    private @Nullable Storage storage;
 
     /** @throws IbidException if the folder is locked or damaged, or its store has writes that did not come from a log */
     ReplicaStore(DatabaseOptions options) {
@@ -39,9 +40,10 @@ final class ReplicaStore implements AutoCloseable {
                 .toAbsolutePath()
                 .normalize();
         this.profile = options.profile();
-        this.lock = DatabaseDirectory.lock(folder, options.databaseId());
+        this.lock = DatabaseDirectory.lock(options);
         try {
-            storage = new RocksStorage(storeFolder(), profile);
+            engine = DatabaseDirectory.engine(options);
+            storage = engine.open(storeFolder(), profile);
             requireReplica(storage);
         } catch (RuntimeException | Error e) {
             close();
@@ -102,7 +104,7 @@ final class ReplicaStore implements AutoCloseable {
         Path loaded = staging.resolve("loaded");
         FileTree.delete(staging);
         try {
-            try (RocksStorage loading = new RocksStorage(loaded, profile)) {
+            try (Storage loading = engine.open(loaded, profile)) {
                 checkpoint.readInto(loading);
                 requireSuccessor(loading, checkpoint.offset());
                 loading.sync();
@@ -131,7 +133,7 @@ final class ReplicaStore implements AutoCloseable {
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "cannot replace the store in " + folder + ": " + e, e);
         } finally {
-            RocksStorage reopened = new RocksStorage(storeFolder(), profile);
+            Storage reopened = engine.open(storeFolder(), profile);
             synchronized (this) {
                 storage = reopened;
             }
@@ -139,7 +141,7 @@ final class ReplicaStore implements AutoCloseable {
     }
 
     private void closeStorage() {
-        RocksStorage closing;
+        Storage closing;
         synchronized (this) {
             closing = storage;
             storage = null;

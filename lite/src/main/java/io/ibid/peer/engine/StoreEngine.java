@@ -16,6 +16,9 @@ public interface StoreEngine {
      */
     Storage open(Path directory, Profile profile);
 
+    /** @throws IbidException {@code store/corrupt} if {@link #open} would create a new storage in the directory */
+    void requireExists(Path directory);
+
     /** Creates a storage for data that no later process reads. The caller deletes the directory. */
     Storage scratch(Path directory);
 

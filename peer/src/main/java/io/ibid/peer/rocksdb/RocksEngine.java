@@ -1,9 +1,13 @@
 package io.ibid.peer.rocksdb;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Storage;
+import io.ibid.peer.disk.Damage;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import java.util.function.ToLongBiFunction;
@@ -16,6 +20,15 @@ public final class RocksEngine implements StoreEngine {
     @Override
     public Storage open(Path directory, Profile profile) {
         return new RocksStorage(directory, profile);
+    }
+
+    @Override
+    public void requireExists(Path directory) {
+        if (!Files.exists(directory.resolve("CURRENT"))) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "the store " + directory + " or its file CURRENT is missing" + Damage.REMEDY);
+        }
     }
 
     @Override

@@ -247,7 +247,7 @@ public final class RocksStorage implements Storage {
         }
     }
 
-    /** Closes the snapshots that others still hold, whose reads then fail with {@code store/closed}. */
+    @Override
     public void closeSnapshots() {
         while (!snapshots.isEmpty()) { // one that its holder is closing leaves a moment later
             snapshots.forEach(RocksSnapshot::close);

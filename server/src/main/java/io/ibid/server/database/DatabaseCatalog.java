@@ -9,6 +9,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.folder.DatabaseDeletion;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.statement.BlockingLocalState;
 import io.ibid.server.http.Failure;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ public final class DatabaseCatalog {
     /** Opens a listed database. One whose folder has disappeared is an error, not a new empty database. */
     OpenDatabase open(String id) {
         boolean isNew = CREATING.equals(state.get(LISTED, id));
-        if (!isNew && !Files.isDirectory(folder(id).resolve("ditto_store"))) {
+        if (!isNew && !DatabaseDirectory.hasStore(folder(id))) {
             throw new IbidException(
                     ErrorCode.STORE_CORRUPT,
                     "the store in " + folder(id) + " is missing; restore the folder, or drop the database");

@@ -11,6 +11,7 @@ import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.peer.runtime.folder.StoreKind;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -109,6 +110,10 @@ public final class BackupSource implements AutoCloseable {
 
     public Checkpoint checkpoint() {
         return checkpoint;
+    }
+
+    StoreKind store() {
+        return StoreKind.of(folder);
     }
 
     Blobs blobs() {

@@ -89,7 +89,13 @@ public final class BackupWriter {
         long entries = writeStore(source);
         long files = writeAttachments(source);
         return new Manifest.Database(
-                id, source.checkpoint().commit(), entries, files, List.copyOf(authFiles.keySet()), logFiles);
+                id,
+                source.checkpoint().commit(),
+                entries,
+                files,
+                List.copyOf(authFiles.keySet()),
+                logFiles,
+                source.store());
     }
 
     /** Returns their paths. */

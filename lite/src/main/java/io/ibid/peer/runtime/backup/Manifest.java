@@ -4,6 +4,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.StoreKind;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
@@ -23,9 +24,16 @@ public record Manifest(Instant createdAt, String release, List<Database> databas
      * @param attachmentFiles the number of attachments that are too large to be in the store
      * @param authFiles the names of its key files
      * @param logFiles the paths of its log files, below the log folder
+     * @param store that of its folder, which a restore gives it again
      */
     public record Database(
-            String id, long commit, long entries, long attachmentFiles, List<String> authFiles, List<String> logFiles) {
+            String id,
+            long commit,
+            long entries,
+            long attachmentFiles,
+            List<String> authFiles,
+            List<String> logFiles,
+            StoreKind store) {
         /** The name under which a log file is stored among the key files. */
         static String logName(int index) {
             return BackupFormat.LOG_PREFIX + index;
@@ -42,6 +50,7 @@ public record Manifest(Instant createdAt, String release, List<Database> databas
         private Value toValue() {
             return Value.Struct.builder()
                     .put("id", Value.of(id))
+                    .put("store", Value.of(store.toString()))
                     .put("commit", Value.of(commit))
                     .put("entries", Value.of(entries))
                     .put("attachmentFiles", Value.of(attachmentFiles))
@@ -65,6 +74,9 @@ public record Manifest(Instant createdAt, String release, List<Database> databas
             List<Value> logFiles = json instanceof Value.Struct fields && fields.indexOf("logFiles") >= 0
                     ? list(fields.get("logFiles"))
                     : List.of();
+            StoreKind store = json instanceof Value.Struct fields && fields.indexOf("store") >= 0
+                    ? StoreKind.parse(text(fields.get("store")), "the manifest")
+                    : StoreKind.ROCKSDB;
             return new Database(
                     id,
                     number(field(json, "commit")),
@@ -76,7 +88,8 @@ public record Manifest(Instant createdAt, String release, List<Database> databas
                             .toList(),
                     logFiles.stream()
                             .map(name -> fileName(name, BackupFormat.LOG_FILE, "log"))
-                            .toList());
+                            .toList(),
+                    store);
         }
 
         private static String fileName(Value json, Pattern allowed, String kind) {

@@ -18,6 +18,7 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.RestoreStaging;
 import io.ibid.peer.runtime.folder.Salvage;
+import io.ibid.peer.runtime.folder.StoreKind;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.FileOutputStream;
@@ -95,7 +96,8 @@ public final class Restore {
     }
 
     private void build(Manifest.Database database, Path folder) throws IOException {
-        DatabaseOptions options = DatabaseOptions.peer(folder, database.id());
+        DatabaseOptions standard = DatabaseOptions.peer(folder, database.id());
+        DatabaseOptions options = StoreKind.chosenOr(standard, database.store()).chosenIn(standard);
         loadAuthFiles(database, folder);
         loadLogFiles(database, folder);
         try (DatabaseDirectory directory = new DatabaseDirectory(options)) {

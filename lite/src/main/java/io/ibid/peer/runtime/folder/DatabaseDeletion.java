@@ -30,6 +30,7 @@ public final class DatabaseDeletion {
         }
         try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
             if (!FormatMarker.isDeleting(directory)) {
+                FolderUpdate.recover(directory);
                 FormatMarker.check(directory, databaseId);
                 FormatMarker.markDeleting(directory);
             }

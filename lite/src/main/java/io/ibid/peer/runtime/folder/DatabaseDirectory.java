@@ -1,7 +1,6 @@
 package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.env.Blobs;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryBudget;
@@ -10,11 +9,13 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
-import io.ibid.peer.disk.Damage;
+import io.ibid.peer.engine.Profile;
+import io.ibid.peer.engine.StoreEngine;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 
 /**
  * The directory of one database, locked while it is open: {@code ditto_store} holds documents and sync metadata,
@@ -22,6 +23,9 @@ import java.util.Deque;
  * memory has a temporary one for blobs and key.
  */
 public final class DatabaseDirectory implements AutoCloseable {
+    /** The directory of the durable store. */
+    public static final String STORE = "ditto_store";
+
     /** All databases of the process share its heap. */
     private static final MemoryBudget BUDGET =
             new MemoryBudget(Runtime.getRuntime().maxMemory());
@@ -40,7 +44,6 @@ public final class DatabaseDirectory implements AutoCloseable {
         this.path = options.directory() == null
                 ? FileTree.temporary()
                 : options.directory().toAbsolutePath().normalize();
-        requireUsable(path);
         this.memory = BUDGET.openAccounts();
         releases.push(memory::close);
         try {
@@ -49,8 +52,9 @@ public final class DatabaseDirectory implements AutoCloseable {
             }
             Leadership leadership = options.leadership();
             if (leadership == null) {
-                releases.push(lock(path, options.databaseId())::close);
+                releases.push(lock(path, options)::close);
             }
+            StoreEngine engine = engine(path);
             this.deviceKey = DeviceKey.open(path.resolve("ditto_auth"));
             FolderResidence residence = new FolderResidence(path.resolve("ditto_auth"));
             ReplicaFolder.Marker replica = ReplicaFolder.marker(path);
@@ -60,15 +64,14 @@ public final class DatabaseDirectory implements AutoCloseable {
                 this.durable = Store.cached(leadership.storage(), memory);
             } else if (replica != null) {
                 place = Residence.CLUSTER;
-                this.durable =
-                        new ReadOnlyStorage(store(options, residence), () -> ReplicaFolder.refusal(path, replica));
+                this.durable = new ReadOnlyStorage(store(engine, options), () -> ReplicaFolder.refusal(path, replica));
             } else {
                 place = inMemory ? Residence.UNKNOWN : residence;
-                this.durable = inMemory ? new MemoryStorage() : store(options, residence);
+                this.durable = inMemory ? new MemoryStorage() : store(engine, options);
             }
             this.identity = new StoreIdentity(options.databaseId(), deviceKey.publicPoint(), place);
             releases.push(durable::close);
-            this.scratch = new ScratchStorage(path.resolve("ditto_replication"));
+            this.scratch = new ScratchStorage(path.resolve("ditto_replication"), engine);
             releases.push(scratch::close);
             Blobs local = new FileBlobs(path.resolve("ditto_attachments"));
             this.blobs = leadership == null ? local : leadership.blobs(local);
@@ -83,12 +86,25 @@ public final class DatabaseDirectory implements AutoCloseable {
      *
      * @throws IbidException as opening the database does
      */
-    public static Lock lock(Path path, String databaseId) {
-        requireUsable(path);
+    public static Lock lock(DatabaseOptions options) {
+        return lock(Objects.requireNonNull(options.directory()).toAbsolutePath().normalize(), options);
+    }
+
+    private static Lock lock(Path path, DatabaseOptions options) {
+        String databaseId = options.databaseId();
+        StoreKind expected =
+                FormatMarker.hasDatabase(path) ? FormatMarker.knownKind(path) : StoreKind.forNewFolder(options);
+        if (expected != null) {
+            expected.requireUsable(path, databaseId); // before the lock, which writes a file
+        }
         DirectoryLock lock = DirectoryLock.acquire(path);
         try {
             DatabaseDeletion.completeIfBegun(path);
-            FormatMarker.check(path, databaseId);
+            FolderUpdate.recover(path);
+            if (!FormatMarker.hasDatabase(path)) {
+                FormatMarker.mark(path, databaseId, StoreKind.forNewFolder(options));
+            }
+            FormatMarker.check(path, databaseId).requireUsable(path, databaseId);
             return lock::close;
         } catch (Throwable e) {
             lock.close();
@@ -102,23 +118,36 @@ public final class DatabaseDirectory implements AutoCloseable {
         void close();
     }
 
-    private Storage store(DatabaseOptions options, FolderResidence residence) {
-        Path store = path.resolve("ditto_store");
-        if (residence.isMarked() && !Files.exists(store.resolve("CURRENT"))) {
-            throw new IbidException(
-                    ErrorCode.STORE_CORRUPT, "the store " + store + " or its file CURRENT is missing" + Damage.REMEDY);
-        }
-        return Store.cached(StoreKind.ROCKSDB.engine().open(store, options.profile()), memory);
+    /** The engine of a directory that this process has locked. */
+    public static StoreEngine engine(DatabaseOptions options) {
+        return engine(Objects.requireNonNull(options.directory()));
     }
 
-    /** RocksDB gets paths in the JVM's own form of UTF-8, which differs in these characters, and does not find them. */
-    private static void requireUsable(Path path) {
-        if (path.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
-            throw new IbidException(
-                    ErrorCode.STORE_BACKEND,
-                    "cannot open a database in " + path
-                            + ": the path has an emoji or another character beyond U+FFFF; choose another folder");
+    private static StoreEngine engine(Path path) {
+        return StoreKind.of(path).engine();
+    }
+
+    /** The id of the database in a directory; empty if it has none. */
+    public static String databaseIdOf(Path path) {
+        return FormatMarker.databaseId(path);
+    }
+
+    /** Whether the directory has a store, or gets it when an interrupted conversion is completed. */
+    public static boolean hasStore(Path path) {
+        return Files.isDirectory(path.resolve(STORE)) || FormatMarker.isUpdating(path);
+    }
+
+    private Storage store(StoreEngine engine, DatabaseOptions options) {
+        return Store.cached(openStore(path, engine, options.profile()), memory);
+    }
+
+    /** Opens the store of a locked directory. Never creates an empty store in place of one that was lost. */
+    static Storage openStore(Path path, StoreEngine engine, Profile profile) {
+        Path auth = path.resolve("ditto_auth");
+        if (Files.exists(auth) && new FolderResidence(auth).isMarked()) {
+            engine.requireExists(path.resolve(STORE));
         }
+        return engine.open(path.resolve(STORE), profile);
     }
 
     public Path path() {

@@ -1,92 +1,137 @@
 package io.ibid.peer.runtime.folder;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code ibid_format} that says what a directory holds, so that it is refused by name before anything in it is touched: its
- * first line is the version of the directory's layout, its second the database id.
+ * The file {@code ibid_format} that says what a directory holds, so that it is rejected before anything in it is touched. Its first line
+ * is the directory's format, which names the store, and its second the database id. Releases 0.1.0 and 0.2.0 reject every format but that
+ * of RocksDB, and quote it in their error.
  */
 final class FormatMarker {
-    private static final String FILE = "ibid_format";
-    private static final String VERSION = "ibid directory 1";
-    /** The whole content while a {@link DatabaseDeletion} is in progress. Older releases refuse it as an unknown format. */
-    private static final String DELETING = "ibid directory, partly deleted\n";
+    static final String FILE = "ibid_format";
+
+    /** The whole content while a {@link DatabaseDeletion} is in progress. */
+    private static final String DELETING = "ibid directory, partly deleted";
+
+    /** The format from the commit of a {@link FolderUpdate} to its end. */
+    private static final String UPDATING = "ibid directory, partly converted";
 
     private FormatMarker() {}
 
+    private static String format(StoreKind kind) {
+        return switch (kind) {
+            case ROCKSDB -> "ibid directory 1";
+            case SORTED_FILES -> "ibid directory 2, sorted-files";
+        };
+    }
+
     /**
-     * Checks the marker, or writes it in a directory that has none.
+     * Returns the store of the directory.
      *
-     * @throws IbidException {@code store/format} for a layout of another version, {@code store/backend} for another database's
+     * @throws IbidException as {@link #kind}, and {@code store/backend} for another database's directory
      */
-    static void check(Path directory, String databaseId) {
-        Path file = directory.resolve(FILE);
-        try {
-            if (!Files.exists(file)) {
-                create(directory, file, databaseId);
-                return;
-            }
-            String[] lines = Files.readString(file, StandardCharsets.UTF_8).split("\n", -1);
-            if (!lines[0].equals(VERSION)) {
-                throw new IbidException(
-                        ErrorCode.STORE_FORMAT,
-                        directory + " has the format \"" + lines[0] + "\"; this version reads \"" + VERSION + "\"");
-            }
-            String found = lines.length > 1 ? lines[1] : "";
-            if (!found.equals(databaseId)) {
-                throw new IbidException(
-                        ErrorCode.STORE_BACKEND,
-                        directory + " holds the database \"" + found + "\", not \"" + databaseId + "\"");
-            }
-        } catch (IOException e) {
-            throw unreadable(file, e);
+    static StoreKind check(Path directory, String databaseId) {
+        StoreKind kind = kind(directory);
+        String found = databaseId(directory);
+        if (!found.equals(databaseId)) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    directory + " holds the database \"" + found + "\", not \"" + databaseId + "\"");
         }
+        return kind;
+    }
+
+    /** @throws IbidException {@code store/format} for an unknown format, and without a marker */
+    static StoreKind kind(Path directory) {
+        StoreKind kind = knownKind(directory);
+        if (kind != null) {
+            return kind;
+        }
+        if (!Files.exists(directory.resolve(FILE))) {
+            throw new IbidException(
+                    ErrorCode.STORE_FORMAT,
+                    directory + " has " + (hasDatabase(directory) ? "a store but " : "") + "no file " + FILE
+                            + ", so it is not an Ibid database");
+        }
+        throw new IbidException(
+                ErrorCode.STORE_FORMAT,
+                directory + " has the format \"" + line(directory, 0) + "\"; this version reads \""
+                        + format(StoreKind.ROCKSDB) + "\" and \"" + format(StoreKind.SORTED_FILES) + "\"");
+    }
+
+    /** Null unless the marker names a store. */
+    static @Nullable StoreKind knownKind(Path directory) {
+        String found = line(directory, 0);
+        for (StoreKind kind : StoreKind.values()) {
+            if (found.equals(format(kind))) {
+                return kind;
+            }
+        }
+        return null;
+    }
+
+    /** Empty if the marker names no database. */
+    static String databaseId(Path directory) {
+        return line(directory, 1);
     }
 
     /** Whether the directory has a marker or a store. */
     static boolean hasDatabase(Path directory) {
-        return Files.exists(directory.resolve(FILE)) || Files.exists(directory.resolve("ditto_store"));
+        return Files.exists(directory.resolve(FILE)) || Files.exists(directory.resolve(DatabaseDirectory.STORE));
     }
 
     static boolean isDeleting(Path directory) {
-        Path file = directory.resolve(FILE);
-        try {
-            return Files.exists(file)
-                    && Files.readString(file, StandardCharsets.UTF_8).equals(DELETING);
-        } catch (IOException e) {
-            throw unreadable(file, e);
-        }
+        return line(directory, 0).equals(DELETING);
+    }
+
+    static boolean isUpdating(Path directory) {
+        return line(directory, 0).equals(UPDATING);
+    }
+
+    static void mark(Path directory, String databaseId, StoreKind kind) {
+        write(directory, format(kind) + "\n" + databaseId);
     }
 
     static void markDeleting(Path directory) {
-        Path file = directory.resolve(FILE);
-        try {
-            DurableFile.write(file, DELETING.getBytes(StandardCharsets.UTF_8), false);
-        } catch (IOException e) {
-            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot write " + file + ": " + e.getMessage(), e);
-        }
+        write(directory, DELETING);
+    }
+
+    static void markUpdating(Path directory) {
+        write(directory, UPDATING + "\n" + databaseId(directory));
     }
 
     static void remove(Path directory) throws IOException {
         Files.delete(directory.resolve(FILE));
     }
 
-    private static IbidException unreadable(Path file, IOException cause) {
-        return new IbidException(ErrorCode.STORE_BACKEND, "Cannot read " + file + ": " + cause.getMessage(), cause);
+    /** Empty if the file or the line is absent. */
+    private static String line(Path directory, int index) {
+        Path file = directory.resolve(FILE);
+        if (!Files.exists(file)) {
+            return "";
+        }
+        try {
+            String[] lines = new String(Files.readAllBytes(file), UTF_8).split("\n", -1);
+            return index < lines.length ? lines[index] : "";
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot read " + file + ": " + e.getMessage(), e);
+        }
     }
 
-    private static void create(Path directory, Path file, String databaseId) throws IOException {
-        if (Files.exists(directory.resolve("ditto_store"))) {
-            throw new IbidException(
-                    ErrorCode.STORE_FORMAT,
-                    directory + " has a store but no file " + FILE + ", so it is not an Ibid database");
+    private static void write(Path directory, String lines) {
+        Path file = directory.resolve(FILE);
+        try {
+            DurableFile.write(file, (lines + "\n").getBytes(UTF_8), false);
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot write " + file + ": " + e.getMessage(), e);
         }
-        DurableFile.write(file, (VERSION + "\n" + databaseId + "\n").getBytes(StandardCharsets.UTF_8), false);
     }
 }

@@ -55,9 +55,7 @@ public final class ReplicaFolder {
 
     /** Whether the folder holds a store that belongs to no cluster. */
     public static boolean isStandalone(Path folder) {
-        return marker(folder) == null
-                && Files.exists(folder.resolve("ditto_store"))
-                && !FormatMarker.isDeleting(folder);
+        return marker(folder) == null && DatabaseDirectory.hasStore(folder) && !FormatMarker.isDeleting(folder);
     }
 
     /** @throws IbidException {@code cluster/unavailable} if the folder belongs to a cluster */
@@ -115,7 +113,7 @@ public final class ReplicaFolder {
      * @throws IbidException {@code io/already-exists} if the folder holds another store, which stays as it is
      */
     public static void prepare(Path folder, String databaseId, Marker marker, Value.Struct keyFiles) {
-        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(folder, databaseId)) {
+        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(DatabaseOptions.peer(folder, databaseId))) {
             Marker found = marker(folder);
             if (isStandalone(folder) || (found != null && !found.equals(marker))) {
                 String owner = found == null ? "a single server" : "the Kafka topic " + found.topic();
@@ -161,12 +159,15 @@ public final class ReplicaFolder {
      * @return that data folder, in which the old replica opens for reading
      */
     public static Path setAside(Path folder, String databaseId, Marker next, Value.Struct keyFiles) {
-        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(folder, databaseId)) {
+        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(DatabaseOptions.peer(folder, databaseId))) {
             Marker old = Objects.requireNonNull(marker(folder));
             Path data =
                     folder.resolve(SET_ASIDE + old.topic().substring(old.topic().lastIndexOf('-') + 1));
             Path kept = data.resolve(databaseId);
             prepare(kept, databaseId, old, keyFiles);
+            if (!DatabaseDirectory.hasStore(kept)) {
+                FormatMarker.mark(kept, databaseId, StoreKind.of(folder));
+            }
             for (String name : List.of("ditto_attachments", "ditto_store", DIVERGED)) {
                 if (Files.exists(folder.resolve(name))) {
                     DurableFile.move(folder.resolve(name), kept.resolve(name));

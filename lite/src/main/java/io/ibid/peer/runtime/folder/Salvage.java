@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  * beside the old one and takes its place last, so a salvage that fails or is killed can be run again.
  */
 public final class Salvage {
-    private static final String STORE = "ditto_store";
+    private static final String STORE = DatabaseDirectory.STORE;
     private static final String ATTACHMENTS = "ditto_attachments";
     private static final String KEPT_PREFIX = "ibid_damaged-";
 
@@ -47,8 +47,10 @@ public final class Salvage {
     private final Path folder;
     private final Path store;
     private final Path work;
+    private final StoreEngine engine;
 
-    private Salvage(Path folder) {
+    private Salvage(Path folder, StoreEngine engine) {
+        this.engine = engine;
         this.folder = folder;
         this.store = folder.resolve(STORE);
         this.work = folder.resolve(WORK);
@@ -56,8 +58,8 @@ public final class Salvage {
 
     /** @throws IbidException as {@link Inspection#run}, but {@code store/corrupt} only for the device key and for a store that is gone */
     public static Outcome run(Path folder, String databaseId) {
-        try (DirectoryLock lock = DirectoryLock.acquire(folder)) {
-            FormatMarker.check(folder, databaseId);
+        DatabaseOptions options = DatabaseOptions.peer(folder, databaseId);
+        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
             if (ReplicaFolder.marker(folder) != null) {
                 throw new IbidException(
                         ErrorCode.STORE_FORMAT,
@@ -66,7 +68,8 @@ public final class Salvage {
             }
             DeviceKey key = DeviceKey.open(folder.resolve("ditto_auth"));
             key.check();
-            return new Salvage(folder).replaceStore(new StoreIdentity(databaseId, key.publicPoint()));
+            return new Salvage(folder, DatabaseDirectory.engine(options))
+                    .replaceStore(new StoreIdentity(databaseId, key.publicPoint()));
         } catch (IOException | UncheckedIOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot salvage " + folder + ": " + e, e);
         }
@@ -120,7 +123,6 @@ public final class Salvage {
     }
 
     private long rebuild(StoreIdentity identity, SalvageReport report) throws IOException {
-        StoreEngine engine = StoreKind.ROCKSDB.engine();
         try (Storage readable = engine.scratch(work.resolve("readable"));
                 Storage rebuilt = engine.open(work.resolve(STORE), Profile.SMALL)) {
             boolean isComplete = engine.salvage(store, readable, Rebuild::version, report::loss);

@@ -3,20 +3,23 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.peer.engine.StoreEngine;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Disposable storage that comes into being at its first use: most databases never stage more than memory takes, and opening a second
- * RocksDB would double the time and memory of a start. Any thread.
+ * store would double the time and memory of a start. Any thread.
  */
 final class ScratchStorage implements Storage {
     private final Path directory;
+    private final StoreEngine engine;
     private @Nullable Storage storage;
     private boolean closed;
 
     /** Deletes what a killed process has left there. */
-    ScratchStorage(Path directory) {
+    ScratchStorage(Path directory, StoreEngine engine) {
+        this.engine = engine;
         this.directory = directory;
         FileTree.delete(directory);
     }
@@ -27,7 +30,7 @@ final class ScratchStorage implements Storage {
         }
         Storage opened = storage;
         if (opened == null) {
-            opened = StoreKind.ROCKSDB.engine().scratch(directory);
+            opened = engine.scratch(directory);
             storage = opened;
         }
         return opened;

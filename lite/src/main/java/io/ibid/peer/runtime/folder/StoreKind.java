@@ -3,20 +3,117 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.engine.StoreEngine;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** The stores that a folder can have. */
+/** The stores that a folder can have. A folder keeps the one with which it was created, until a {@link Conversion}. */
 public enum StoreKind {
-    ROCKSDB;
+    ROCKSDB("rocksdb"),
+    SORTED_FILES("sorted-files");
 
-    /** @throws IbidException {@code store/backend} when the program lacks the engine's library */
-    public StoreEngine engine() {
+    /** Chooses the store of new folders, and wins over {@link #PROPERTY}. */
+    public static final String VARIABLE = "IBID_STORE";
+
+    public static final String PROPERTY = "ibid.store";
+
+    /** Null in a program without ibid-peer. */
+    private static final @Nullable StoreEngine ROCKS_ENGINE = loadRocksEngine();
+
+    private final String label;
+
+    StoreKind(String label) {
+        this.label = label;
+    }
+
+    private static @Nullable StoreEngine loadRocksEngine() {
         try {
             return Class.forName("io.ibid.peer.rocksdb.RocksEngine")
                     .asSubclass(StoreEngine.class)
                     .getConstructor()
                     .newInstance();
+        } catch (ClassNotFoundException onlyLite) {
+            return null;
         } catch (ReflectiveOperationException e) {
-            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot load RocksDB: depend on io.ibid:ibid-peer", e);
+            throw new LinkageError("cannot load the RocksDB engine of ibid-peer: " + e, e);
         }
+    }
+
+    /** @param source where the name comes from, for the error */
+    public static StoreKind parse(String name, String source) {
+        for (StoreKind kind : values()) {
+            if (kind.label.equals(name)) {
+                return kind;
+            }
+        }
+        throw new IbidException(
+                ErrorCode.VALIDATION,
+                source + " names the unknown store \"" + name + "\": use " + ROCKSDB + " or " + SORTED_FILES);
+    }
+
+    /** The store of a database's folder, which this process has locked. */
+    public static StoreKind of(Path folder) {
+        return FormatMarker.kind(folder);
+    }
+
+    /** The store of a new folder: the user's choice, or else RocksDB if the program has it. */
+    static StoreKind forNewFolder(DatabaseOptions options) {
+        return chosenOr(options, ROCKS_ENGINE == null ? SORTED_FILES : ROCKSDB);
+    }
+
+    /** The user's choice for new folders, if there is one. */
+    public static StoreKind chosenOr(DatabaseOptions options, StoreKind standard) {
+        String variable = options.environment().getOrDefault(VARIABLE, "");
+        if (!variable.isEmpty()) {
+            return parse(variable, "the variable " + VARIABLE);
+        }
+        String property = System.getProperty(PROPERTY, "");
+        return property.isEmpty() ? standard : parse(property, "the property " + PROPERTY);
+    }
+
+    /** Returns options under which a new folder gets this store. */
+    public DatabaseOptions chosenIn(DatabaseOptions options) {
+        Map<String, String> variables = new HashMap<>(options.environment());
+        variables.put(VARIABLE, label);
+        return options.under(variables);
+    }
+
+    /** @throws IbidException if this program cannot keep such a store in the folder */
+    void requireUsable(Path folder, String databaseId) {
+        if (this != ROCKSDB) {
+            return;
+        }
+        if (ROCKS_ENGINE == null) {
+            String remedy = FormatMarker.hasDatabase(folder)
+                    ? "convert the closed folder with: ibid convert --data " + folder + " --to " + SORTED_FILES
+                    : "unset " + VARIABLE + " and " + PROPERTY;
+            throw new IbidException(
+                    ErrorCode.STORE_FORMAT,
+                    "cannot open the database " + databaseId + " in " + folder
+                            + ": its store is RocksDB, which ibid-lite" + " lacks; depend on io.ibid:ibid-peer, or "
+                            + remedy);
+        }
+        // RocksDB gets paths in the JVM's own form of UTF-8, which differs in these characters, and does not find them.
+        if (folder.toString().codePoints().anyMatch(Character::isSupplementaryCodePoint)) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    "cannot open a database in " + folder
+                            + ": the path has an emoji or another character beyond U+FFFF; choose another folder");
+        }
+    }
+
+    public StoreEngine engine() {
+        return switch (this) {
+            case ROCKSDB -> Objects.requireNonNull(ROCKS_ENGINE, "RocksDB needs ibid-peer");
+            case SORTED_FILES -> throw new IbidException(ErrorCode.STORE_FORMAT, "this build has no store " + this);
+        };
+    }
+
+    /** The name in files, options and messages. */
+    @Override
+    public String toString() {
+        return label;
     }
 }

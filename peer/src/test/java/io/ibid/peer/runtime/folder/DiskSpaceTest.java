@@ -80,7 +80,7 @@ class DiskSpaceTest {
         Path scratch = Files.createDirectories(folder.resolve("scratch"));
         Files.write(scratch.resolve("000007.sst"), new byte[100]);
         try (Tuning.Scope scope = SOON.install();
-                Storage storage = new ScratchStorage(scratch)) {
+                Storage storage = new ScratchStorage(scratch, StoreKind.ROCKSDB.engine())) {
             assertThat(scratch).doesNotExist();
             Batch removals = new Batch();
             for (byte key = 0; key < 100; key++) {
