@@ -86,6 +86,10 @@ public final class ChildJvm implements AutoCloseable {
         process.waitFor();
     }
 
+    public long pid() {
+        return process.pid();
+    }
+
     /** Of all its threads, so far. */
     public Duration processorTime() {
         return process.info()

@@ -9,6 +9,7 @@ import io.ibid.core.query.data.Rows;
 import io.ibid.core.query.data.Target.Conflict;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Commit;
@@ -24,6 +25,7 @@ import io.ibid.core.store.read.ReadSettings;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.machine.BufferedBulkWrite;
 import io.ibid.simulation.machine.PowerCutStorage;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +33,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The power goes at every moment of a change that is written in parts: afterwards there is all of it, or nothing. */
+/** The power goes at every moment of a change that is written in parts, with and without a bulk write: afterwards there is all of it, or nothing. */
 @Tag("slow")
 class PartsUnderPowerCutTest {
 
@@ -65,6 +67,11 @@ class PartsUnderPowerCutTest {
         public void write(Batch batch) {
             count();
             disk.write(batch);
+        }
+
+        @Override
+        public BulkWrite startBulkWrite(long bytes) {
+            return disk.startBulkWrite(bytes) == null ? null : new BufferedBulkWrite(this);
         }
 
         @Override

@@ -151,7 +151,7 @@ class LargeChangeTest {
         int halves = 0;
         for (int tries = 0; tries < TRIES_MAX && halves < HALVES; tries++) {
             try (Child server = serve(small)) {
-                killWhileItWrites(server, 16 + 2 * (tries % 5));
+                killWhileItWrites(server, 1 + tries % 10, tries % 3 != 0);
             }
             Left left = left(value);
             halves += left == Left.HALF ? 1 : 0;
@@ -167,20 +167,25 @@ class LargeChangeTest {
                 long found = ((Value.Int) groups.getFirst().get("n")).value();
                 assertThat(found).isBetween(left == Left.NOTHING ? value : value + 1, value + 1);
                 value = found;
+                assertThat(StoreFiles.bulkFiles(folder.resolve("data"))).isEmpty();
             }
         }
         assertThat(halves).as("kills between the first part and the last").isPositive();
         check();
     }
 
-    /** Kills the server when it has written so much: first the whole change, 13 MiB, beside the documents, then part after part in their place. */
-    private void killWhileItWrites(Child server, int mib) throws Exception {
+    /** The documents go into the sorted files of a bulk write. After its commit, the change index follows in parts. */
+    private void killWhileItWrites(Child server, int files, boolean awaitsCommit) throws Exception {
         Path data = folder.resolve("data");
-        long enough = StoreFiles.logBytes(data) + ((long) mib << 20);
         Thread update = Thread.startVirtualThread(() -> tryUpdate(server.http()));
         Wait.explained(server::log)
                 .everyMs(1)
-                .untilTrue(() -> !update.isAlive() || StoreFiles.logBytes(data) >= enough);
+                .untilTrue(() -> !update.isAlive() || StoreFiles.bulkFiles(data).size() >= files);
+        if (awaitsCommit) {
+            Wait.explained(server::log)
+                    .everyMs(1)
+                    .untilTrue(() -> StoreFiles.bulkFiles(data).isEmpty());
+        }
         server.kill();
         update.join();
     }

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
+import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.value.Value;
@@ -23,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real file system fills up. Once space is freed, writes and sync resume in the same process, and exactly the acknowledged writes exist. */
@@ -31,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SmallDiskTest {
     private static final String FAILED = "SELECT * FROM system:sync_diagnosis WHERE cause = 'storage_failed'";
     private static final String IDS = "SELECT _id FROM things";
+    private static final int BULK_FILES = 50;
 
     @TempDir
     private Path folder;
@@ -131,6 +135,66 @@ class SmallDiskTest {
         }
     }
 
+    /** The disk fills before the files are written, before their commit, or before their merge. */
+    @ParameterizedTest
+    @CsvSource({"0, 2000000", "50, 0", "50, 150000", "50, 2000000"})
+    @Tag("long")
+    void a_bulk_write_on_a_full_disk_leaves_all_or_nothing(int filesBefore, int leftBytes) throws Exception {
+        try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 64)) {
+            Path directory = disk.root().resolve("store");
+            int written = 0;
+            try (Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+                put(storage, 0);
+                try (BulkWrite bulk = storage.startBulkWrite(Long.MAX_VALUE)) {
+                    add(bulk, 1, filesBefore);
+                    disk.fill(leftBytes);
+                    add(bulk, filesBefore + 1, BULK_FILES);
+                    bulk.commit();
+                    written = BULK_FILES;
+                } catch (IbidException e) {
+                    assertThat(e).hasMessageContaining("the disk is full");
+                }
+                while (tryToPutInBulk(storage, written + 1)) {
+                    written++;
+                }
+                assertHoldsUpTo(storage, written);
+
+                disk.free();
+                int next = ++written;
+                Wait.until(() -> tryToPutInBulk(storage, next));
+                put(storage, ++written);
+            }
+            try (Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+                assertHoldsUpTo(storage, written);
+            }
+        }
+    }
+
+    /** Behind a batch in the journal, which the commit must flush. */
+    private static boolean tryToPutInBulk(Storage storage, int number) {
+        try {
+            put(storage, 0);
+            try (BulkWrite bulk = storage.startBulkWrite(Long.MAX_VALUE)) {
+                add(bulk, number, number);
+                bulk.commit();
+            }
+            return true;
+        } catch (IbidException e) {
+            assertThat(e).isNotInstanceOf(PermanentStorageException.class).hasMessageContaining("disk");
+            return false;
+        }
+    }
+
+    /** One file for each number. They overlap, so that they must be merged. */
+    private static void add(BulkWrite bulk, int first, int last) {
+        for (int number = first; number <= last; number++) {
+            Batch batch = new Batch();
+            batch.put(new byte[0], new byte[0]);
+            batch.put(key(number), new byte[100_000]);
+            bulk.add(batch);
+        }
+    }
+
     private static String tryToPut(Storage storage, int number) {
         try {
             put(storage, number);
@@ -157,6 +221,7 @@ class SmallDiskTest {
             for (int number = 0; number <= last; number++) {
                 assertThat(snapshot.get(key(number))).as("value %s", number).hasSize(100_000);
             }
+            assertThat(snapshot.get(key(last + 1))).isNull();
         }
     }
 }

@@ -22,6 +22,13 @@ final class StoreFiles {
         return files(data, ".wal");
     }
 
+    /** The sorted files of a bulk write that is not committed yet. */
+    static List<Path> bulkFiles(Path data) throws IOException {
+        return files(data, ".tmp").stream()
+                .filter(file -> file.getFileName().toString().startsWith("bulk-"))
+                .toList();
+    }
+
     static long logBytes(Path data) throws IOException {
         long bytes = 0;
         for (Path log : logs(data)) {

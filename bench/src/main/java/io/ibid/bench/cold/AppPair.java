@@ -15,10 +15,10 @@ final class AppPair implements AutoCloseable {
     private final AppProcess receiver;
 
     /** @param loaded the sender's database; the receiver's is made beside it */
-    AppPair(Path loaded) throws IOException {
+    AppPair(Path loaded, String... receiverOptions) throws IOException {
         receiverFolder = Files.createTempDirectory(loaded.toAbsolutePath().getParent(), "receiver");
         sender = new AppProcess(loaded);
-        receiver = new AppProcess(receiverFolder);
+        receiver = new AppProcess(receiverFolder, receiverOptions);
     }
 
     /** What a first sync has taken. The processor time is that of both sides. */

@@ -7,12 +7,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** An {@link App} in a fresh JVM, without flags for the heap, the collector or the compilers. Confined to one thread. */
+/** An {@link App} in a fresh JVM, by default without flags for the heap, the collector or the compilers. Confined to one thread. */
 final class AppProcess implements AutoCloseable {
     private final ChildJvm jvm;
 
-    AppProcess(Path folder) throws IOException {
-        jvm = new ChildJvm(App.class, List.of(), folder);
+    AppProcess(Path folder, String... jvmOptions) throws IOException {
+        jvm = new ChildJvm(App.class, List.of(jvmOptions), folder);
     }
 
     /** Makes a database of so many {@link Documents}, in a process of its own. */
@@ -37,6 +37,10 @@ final class AppProcess implements AutoCloseable {
     /** The next number that the application prints. */
     long read() {
         return Long.parseLong(jvm.readLine());
+    }
+
+    long pid() {
+        return jvm.pid();
     }
 
     double cpuMs() {

@@ -1,6 +1,7 @@
 package io.ibid.core.storage;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * An ordered key-value store: atomic batches, snapshot reads, explicit durability.
@@ -19,6 +20,19 @@ public interface Storage extends AutoCloseable {
 
     /** Applies the batch atomically, in order. Visible to later snapshots at once, durable after a later {@link #sync}. */
     void write(Batch batch);
+
+    /**
+     * Starts a write that bypasses the journal.
+     *
+     * @param bytes the size of its keys and values; {@link Long#MAX_VALUE} if it exceeds the memory of a batch
+     * @return null if this storage has no bulk writes, or if {@link #write} serves this size better
+     */
+    default @Nullable BulkWrite startBulkWrite(long bytes) {
+        return null;
+    }
+
+    /** Tells whether more bulk writes are about to follow, so that merging their files should wait. Any thread; does not block. */
+    default void deferMerges(boolean isDeferred) {}
 
     /** Returns once every batch whose {@link #write} returned before this call is on disk. */
     void sync();

@@ -14,6 +14,7 @@ import io.ibid.core.storage.cache.CachedStorage;
 import io.ibid.core.store.change.Applied;
 import io.ibid.core.store.change.Apply;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.ChangeWrite;
 import io.ibid.core.store.change.Parts;
 import io.ibid.core.store.change.WriteMemory;
 import io.ibid.core.store.decision.Head;
@@ -123,7 +124,7 @@ public final class Store implements AutoCloseable {
         spillTo(scratch, batchBytes / 2);
     }
 
-    /** Changes above this size, in bytes of memory, are written in parts from now on ({@code unit_bytes_max}). Holder of the write lock. */
+    /** Changes above this size, in bytes of memory, are written piece by piece from now on ({@code unit_bytes_max}). Holder of the write lock. */
     public void limitBatches(long bytes) {
         batchMemory = new WriteMemory(account, bytes);
     }
@@ -173,13 +174,14 @@ public final class Store implements AutoCloseable {
         }
         Image before = head.newest().image();
         long commitId = before.head().commit() + (change.makesCommit() ? 1 : 0);
-        Parts parts = new Parts(storage, commitId, batchMemory);
-        Applied applied = apply(change, before, commitId, parts);
-        if (parts.isEmpty()) {
-            return advance(change, commitId, applied, before.recent().after(applied.batch()));
+        ChangeWrite output = new ChangeWrite(storage, commitId, batchMemory);
+        Applied applied = apply(change, before, commitId, output);
+        if (!output.hasParts()) {
+            Recent recent = output.isOneBatch() ? before.recent().after(applied.batch()) : Recent.NONE;
+            return advance(change, commitId, applied, recent);
         }
         unfinished = () -> {
-            parts.finish();
+            output.applyParts();
             unfinished = null;
             return advance(change, commitId, applied, Recent.NONE);
         };
@@ -239,23 +241,19 @@ public final class Store implements AutoCloseable {
         }
     }
 
-    /** Writes the change's batch, or its parts and the entry that decides them. Has no effect if it throws. */
-    private Applied apply(Change decided, Image before, long commitId, Parts parts) {
+    /** Writes the change up to its commit point. Has no effect if it throws. */
+    private Applied apply(Change decided, Image before, long commitId, ChangeWrite output) {
         boolean isDatedAnew = Ablation.APPLYCLOCK.isOn();
         Change change = isDatedAnew ? decided.at(HybridClock.at(wall.wallMs())) : decided;
-        try {
+        try (output) {
             Applied applied = Apply.apply(
-                    before, commitId, change, head.actor(before.identity().epoch()), parts);
-            if (parts.isEmpty()) {
-                storage.write(applied.batch());
-            } else {
-                parts.decide(applied.batch());
-            }
+                    before, commitId, change, head.actor(before.identity().epoch()), output);
+            output.commit(applied.batch());
             return applied;
         } catch (RuntimeException | Error e) {
             names.discardUnwritten();
             head.onWriteRejected();
-            parts.discard(e);
+            output.discard(e);
             releaseWrite();
             throw e;
         }

@@ -86,7 +86,8 @@ public final class SyncEngine {
             Writer writer,
             Supplier<StatementOptions> statements) {
         TokenCache tokens = new TokenCache();
-        ProgressiveSync progressiveSync = new ProgressiveSync(env.timers(), this::onProgressiveSyncEnded);
+        ProgressiveSync progressiveSync =
+                new ProgressiveSync(env.timers(), env.durable(), this::onProgressiveSyncEnded);
         this.receivers = new ReceiverRegistry(env, config, tokens, progressiveSync);
         RoutingFields routing = new RoutingFields();
         try (Published opened = published.get()) {

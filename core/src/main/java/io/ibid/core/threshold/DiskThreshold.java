@@ -29,6 +29,12 @@ public enum DiskThreshold implements Threshold {
     /** A compaction starts another SST file at this size, or at that of the profile if that is less. */
     SST_FILE_BYTES(Range.tunable(64 << 20, 32 << 10, 256 << 10)),
 
+    /** A smaller change is never a bulk write, unless it exceeds the memory of a batch. */
+    BULK_WRITE_BYTES(Range.tunable(256 << 10, 4 << 10, 32 << 10)),
+
+    /** With this many unmerged files, merges are no longer deferred. */
+    DEFERRED_MERGE_FILES(Range.tunable(64, 2, 8)),
+
     /** The search for dead data starts this long after a write, or after the store was opened. */
     RECLAIM_DELAY_MS(Range.tunable(10_000, 20, 200)),
 

@@ -48,11 +48,11 @@ public enum StoreThreshold implements Threshold {
 
     // ---- commits
 
-    /** A commit is written in parts above this size, or earlier if {@code unit_bytes_max} or the heap says so. */
+    /** A commit is written piece by piece above this size, or earlier if {@code unit_bytes_max} or the heap says so. */
     WHOLE_COMMIT_BYTES(Range.tunable(256 << 20, 1_000, 20_000)),
     /** The size of one part of a large commit. */
     COMMIT_PART_BYTES(Range.tunable(1 << 20, 100, 2_000)),
-    /** The size of one batch that stages parts or applies them. */
+    /** The size of each further batch of such a commit. */
     PART_BATCH_BYTES(Range.tunable(32 << 20, 500, 8_000)),
     /** How many documents of a received unit a commit lists in memory; more are read back from the change index. */
     UNIT_TOUCHED_DOCUMENTS(Range.tunable(64, 0, 4)),

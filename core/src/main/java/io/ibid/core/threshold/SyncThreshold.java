@@ -183,6 +183,9 @@ public enum SyncThreshold implements Threshold {
     REUSABLE_BYTES(Range.tunable(256 << 20, 1_000, 64_000)),
     /** How long an interrupted transfer stays staged for the next session. */
     INTERRUPTED_BACKFILL_MS(Range.tunable(24 * 3_600_000L, 100, 3_000)),
+    /** The staged size up to which the batches of a progressive initial sync grow. */
+    PROGRESSIVE_BATCH_BYTES(Range.tunable(2 << 20, 1, 400)),
+
     /** How long other peers wait for a progressive initial sync whose server is away. */
     PROGRESSIVE_SYNC_WAIT_MS(Range.limit(60_000)),
     /** How long one unit may keep the staging area full. */

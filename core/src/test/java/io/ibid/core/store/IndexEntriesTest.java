@@ -22,7 +22,7 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.store.change.Applied;
 import io.ibid.core.store.change.Apply;
 import io.ibid.core.store.change.Change;
-import io.ibid.core.store.change.Parts;
+import io.ibid.core.store.change.ChangeWrite;
 import io.ibid.core.store.change.WriteMemory;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.image.Image;
@@ -48,7 +48,7 @@ class IndexEntriesTest {
                 image.head().commit() + 1,
                 change,
                 store.store.head().actor(image.identity().epoch()),
-                new Parts(
+                new ChangeWrite(
                         store.storage,
                         image.head().commit() + 1,
                         new WriteMemory(MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.WRITES), Long.MAX_VALUE)));

@@ -26,9 +26,7 @@ final class BatchForm {
             if (operation instanceof Batch.Put put) {
                 bytes += bytes(put.value());
             }
-            if (Reserved.holds(operation.key())) {
-                throw new IllegalArgumentException("the key belongs to the storage itself");
-            }
+            Reserved.reject(operation.key());
         }
         ByteBuffer form = ByteBuffer.allocate(Math.toIntExact(bytes)).order(ByteOrder.LITTLE_ENDIAN);
         form.putLong(0).putInt(batch.operations().size());

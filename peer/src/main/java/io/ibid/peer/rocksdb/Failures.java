@@ -50,8 +50,8 @@ final class Failures {
                 cause);
     }
 
-    /** Such a write touches no file, so its I/O error is that of a flush or compaction. RocksDB repeats those only after a full disk. */
-    static IbidException ofMemtableWrite(Path directory, RocksDBException cause) {
+    /** The I/O error of a write to the memtable, or of an ingestion, stops RocksDB. It resumes only after a full disk. */
+    static IbidException ofWrite(Path directory, RocksDBException cause) {
         IbidException failure = of(directory, "write to", cause);
         Status status = cause.getStatus();
         boolean isFatal = failure.code() == ErrorCode.STORE_BACKEND

@@ -5,7 +5,10 @@ import io.ibid.peer.journal.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.IngestExternalFileOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -37,6 +40,11 @@ final class JournalledWrites implements Writes, Journal.Home {
     /** What RocksDB's files held when the manifest's length was noted last. */
     private volatile long marked = -1;
 
+    /** Bulk writes so far, and how many of them the noted length of the manifest covers. */
+    private volatile long ingested;
+
+    private final AtomicLong notedIngested = new AtomicLong();
+
     /** Brings in what the journal holds of earlier processes. */
     JournalledWrites(Path directory, RocksDB database, Settings settings, FileLengths lengths, StoreSize size)
             throws IOException {
@@ -63,6 +71,18 @@ final class JournalledWrites implements Writes, Journal.Home {
         journal.append(batch, position -> apply(batch, position));
     }
 
+    /** The checkpoint keeps the files a prefix of the writes, and leaves no older entry that a replay would put on top. */
+    @Override
+    public synchronized void ingest(List<String> files) throws IOException {
+        checkpoint();
+        try (IngestExternalFileOptions options = new IngestExternalFileOptions().setMoveFiles(true)) {
+            database.ingestExternalFile(files, options);
+        } catch (RocksDBException cause) {
+            throw Failures.ofWrite(directory, cause);
+        }
+        ingested++;
+    }
+
     @Override
     public void resume() throws IOException {
         sync();
@@ -77,13 +97,14 @@ final class JournalledWrites implements Writes, Journal.Home {
             unlogged.write(database, writes);
             size.onWritten(entry.length);
         } catch (RocksDBException cause) {
-            throw Failures.ofMemtableWrite(directory, cause);
+            throw Failures.ofWrite(directory, cause);
         }
     }
 
     /** After a failed fsync only the memtable is known to have every batch, so a new SST file takes the journal's place. */
     @Override
     public void sync() throws IOException {
+        noteIngested();
         if (!journal.isSuspect()) {
             journal.sync();
         } else if (Flushes.haveRoom(directory, database)) {
@@ -93,9 +114,18 @@ final class JournalledWrites implements Writes, Journal.Home {
         }
     }
 
+    /** RocksDB has fsynced its manifest. But without its length, one that is cut off would pass for the state before the bulk write. */
+    private void noteIngested() throws IOException {
+        long wanted = ingested;
+        if (notedIngested.get() < wanted) {
+            lengths.noteManifest();
+            notedIngested.accumulateAndGet(wanted, Math::max);
+        }
+    }
+
     @Override
     public long syncs() {
-        return journal.syncs();
+        return journal.syncs() + notedIngested.get();
     }
 
     @Override
@@ -136,6 +166,7 @@ final class JournalledWrites implements Writes, Journal.Home {
 
     @Override
     public synchronized void checkpoint() throws IOException {
+        noteIngested();
         if (journal.next() != checkpointed) {
             if (!journal.isSuspect()) {
                 journal.sync(); // if the flush fails, later entries must begin at the position that it records

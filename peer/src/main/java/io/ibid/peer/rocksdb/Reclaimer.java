@@ -72,7 +72,7 @@ final class Reclaimer implements AutoCloseable {
     }
 
     /** Called before each write, which fails if this throws. */
-    void beforeWrite(int bytes) {
+    void beforeWrite(long bytes) {
         long total = writtenBytes.addAndGet(bytes);
         if (DiskThreshold.MEMTABLE_REMOVAL_CHECK_BYTES.isReachedBy(total - countedAt)) {
             countedAt = total;
@@ -82,6 +82,11 @@ final class Reclaimer implements AutoCloseable {
             }
         }
         setTimer();
+    }
+
+    /** Lends the thread, which leaves RocksDB before that is closed. A task that comes later is dropped. */
+    void execute(Runnable task) {
+        thread.execute(task);
     }
 
     void snapshotClosed() {

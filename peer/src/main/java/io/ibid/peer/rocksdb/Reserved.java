@@ -19,6 +19,13 @@ final class Reserved {
         return key.length >= POSITION.length && key[0] == POSITION[0] && Arrays.compareUnsigned(key, POSITION) >= 0;
     }
 
+    /** @throws IllegalArgumentException if the key is reserved */
+    static void reject(byte[] key) {
+        if (holds(key)) {
+            throw new IllegalArgumentException("the key belongs to the storage itself");
+        }
+    }
+
     /** The upper bound of a range, in front of what is reserved. */
     static byte[] bound(byte @Nullable [] to) {
         return to == null || holds(to) ? POSITION : to.clone();

@@ -3,9 +3,11 @@ package io.ibid.peer.rocksdb;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.engine.Profile;
 import java.io.IOException;
@@ -39,6 +41,7 @@ public final class RocksStorage implements Storage {
     private final Writes writes;
     private final Reclaimer reclaimer;
     private final Eraser eraser;
+    private final MergeDeferral merges;
     private final StoreSize size;
     private final Gate gate;
     private final Set<RocksSnapshot> snapshots = ConcurrentHashMap.newKeySet();
@@ -87,6 +90,7 @@ public final class RocksStorage implements Storage {
         }
         size = new StoreSize(database, settings);
         try {
+            RocksBulkWrite.deleteFiles(this.directory);
             writes = switch (lifetime) {
                 case DURABLE -> new JournalledWrites(this.directory, database, settings, lengths, size);
                 case SCRATCH -> new ScratchWrites(this.directory, database, settings);
@@ -98,6 +102,7 @@ public final class RocksStorage implements Storage {
         }
         reclaimer = new Reclaimer(this.directory, database, settings, writes::journalBytes, this::checkpoint);
         reclaimer.opened();
+        merges = new MergeDeferral(this.directory, database, reclaimer::execute);
 
         eraser = new Eraser(this.directory, database, this::checkpoint);
         eraser.opened();
@@ -138,13 +143,42 @@ public final class RocksStorage implements Storage {
     public void write(Batch batch) {
         byte[] form = BatchForm.of(batch);
         change(() -> {
-            if (hasFailed) {
-                writes.resume();
-                hasFailed = false;
-            }
-            reclaimer.beforeWrite(form.length);
+            beforeWrite(form.length);
             writes.write(form);
         });
+    }
+
+    private void beforeWrite(long bytes) throws IOException {
+        if (hasFailed) {
+            writes.resume();
+            hasFailed = false;
+        }
+        reclaimer.beforeWrite(bytes);
+        merges.beforeWrite();
+    }
+
+    /**
+     * Each bulk write adds a file that must be merged with the rest. That pays for a change that would fill a memtable anyway, and for a
+     * smaller one if there is little to merge with, or if the merge is deferred.
+     */
+    @Override
+    public @Nullable BulkWrite startBulkWrite(long bytes) {
+        boolean pays = lifetime == Lifetime.DURABLE
+                && DiskThreshold.BULK_WRITE_BYTES.isReachedBy(bytes)
+                && (bytes >= settings.memtableBytes || merges.isDeferred() || bytes >= sizeBytes());
+        return pays ? new RocksBulkWrite(this, directory, settings.options) : null;
+    }
+
+    void ingest(List<String> files, long bytes) {
+        change(() -> {
+            beforeWrite(bytes);
+            writes.ingest(files);
+        });
+    }
+
+    @Override
+    public void deferMerges(boolean isDeferred) {
+        merges.setDeferred(isDeferred);
     }
 
     @Override
@@ -163,11 +197,11 @@ public final class RocksStorage implements Storage {
         run(writes::checkpoint);
     }
 
-    private interface Work {
+    interface Work {
         void run() throws IOException;
     }
 
-    private void change(Work work) {
+    void change(Work work) {
         gate.enter();
         try {
             checkWritable();

@@ -1,6 +1,7 @@
 package io.ibid.peer.rocksdb;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -15,6 +16,11 @@ record ScratchWrites(Path directory, RocksDB database, Settings settings) implem
         } catch (RocksDBException cause) {
             throw Failures.of(directory, "write to", cause);
         }
+    }
+
+    @Override
+    public void ingest(List<String> files) {
+        throw new AssertionError("a scratch storage has no bulk writes");
     }
 
     /** RocksDB rejects writes for as long as it must. */

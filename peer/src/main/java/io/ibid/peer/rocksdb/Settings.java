@@ -36,6 +36,7 @@ final class Settings implements AutoCloseable {
     final Options options;
 
     final long tableFileBytes;
+    final long memtableBytes;
 
     /** Half a memtable, so that a journal file is free again soon after it is full. */
     final long journalFileBytes;
@@ -47,7 +48,7 @@ final class Settings implements AutoCloseable {
     final MemtableWrites unlogged = new MemtableWrites();
 
     Settings(Profile profile) {
-        long memtableBytes = DiskThreshold.MEMTABLE_BYTES.cap(profile.writeBufferBytes);
+        memtableBytes = DiskThreshold.MEMTABLE_BYTES.cap(profile.writeBufferBytes);
         tableFileBytes = DiskThreshold.SST_FILE_BYTES.cap(profile.tableFileBytes);
         memtableFilterBytes = (long) (memtableBytes * MEMORY_BLOOM_SHARE);
         journalFileBytes = Math.min(DiskThreshold.JOURNAL_FILE_BYTES.value(), memtableBytes / 2);

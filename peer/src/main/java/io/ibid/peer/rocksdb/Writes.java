@@ -2,6 +2,7 @@ package io.ibid.peer.rocksdb;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.List;
 
 /** How batches reach RocksDB: through a journal, or without one where nothing has to survive the process. Thread-safe. */
 interface Writes extends Closeable {
@@ -12,6 +13,13 @@ interface Writes extends Closeable {
      * @param batch in RocksDB's form
      */
     void write(byte[] batch) throws IOException;
+
+    /**
+     * Moves SST files into RocksDB as one write. Has no effect if it throws.
+     *
+     * @param files oldest first
+     */
+    void ingest(List<String> files) throws IOException;
 
     /** Called before the first write after a failure. Throws while the cause lasts. */
     void resume() throws IOException;

@@ -3,8 +3,10 @@ package io.ibid.peer.rocksdb;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
 import io.ibid.peer.engine.Profile;
 import io.ibid.testkit.Command;
 import java.io.BufferedReader;
@@ -34,10 +36,10 @@ final class KillTest {
     void killing_the_writing_process_keeps_every_synced_batch_and_no_half_one()
             throws IOException, InterruptedException {
         Random random = new Random(1);
-        int rounds = Boolean.getBoolean("ibid.long") ? 30 : 4;
+        int rounds = Boolean.getBoolean("ibid.long") ? 60 : 4;
         int acknowledged = 0;
         for (int round = 0; round < rounds; round++) {
-            acknowledged = Math.max(acknowledged, writeUntilKilled(50 + random.nextInt(300)));
+            acknowledged = Math.max(acknowledged, writeUntilKilled(50 + random.nextInt(300), round % 2 == 1));
             try (RocksStorage storage = new RocksStorage(folder, Profile.SMALL);
                     Snapshot snapshot = storage.snapshot()) {
                 for (int batch = 1; batch <= acknowledged; batch++) {
@@ -56,9 +58,9 @@ final class KillTest {
     }
 
     /** Returns the newest batch that the child said to be durable. */
-    private int writeUntilKilled(int millis) throws IOException, InterruptedException {
+    private int writeUntilKilled(int millis, boolean mixesBulkWrites) throws IOException, InterruptedException {
         Process child = Command.java(Writer.class, "-XX:TieredStopAtLevel=1")
-                .arguments(folder)
+                .arguments(folder, mixesBulkWrites)
                 .errorsTo(ProcessBuilder.Redirect.DISCARD)
                 .start();
         int newest = 0;
@@ -115,6 +117,7 @@ final class KillTest {
         public static void main(String[] arguments) {
             // Never closed: the process is killed.
             RocksStorage storage = new RocksStorage(Path.of(arguments[0]), Profile.SMALL);
+            boolean mixesBulkWrites = Boolean.parseBoolean(arguments[1]);
             int number = 1;
             try (Snapshot snapshot = storage.snapshot()) {
                 while (keysOf(snapshot, number) > 0) {
@@ -122,19 +125,44 @@ final class KillTest {
                 }
             }
             while (true) {
-                Batch batch = new Batch();
-                for (int i = 0; i < KEYS; i++) {
-                    batch.put(key(number, i), new byte[VALUE_BYTES]);
+                if (mixesBulkWrites && number % 3 == 0) {
+                    writeInBulk(storage, number);
+                } else {
+                    write(storage, number);
                 }
-                if (number > 1) {
-                    batch.removeOnce(movingKey(number - 1));
-                }
-                batch.put(movingKey(number), new byte[0]);
-                storage.write(batch);
                 storage.sync();
                 System.out.println(number);
                 number++;
             }
+        }
+
+        private static void write(Storage storage, int number) {
+            Batch batch = values(number, 0, KEYS);
+            if (number > 1) {
+                batch.removeOnce(movingKey(number - 1));
+            }
+            batch.put(movingKey(number), new byte[0]);
+            storage.write(batch);
+        }
+
+        private static void writeInBulk(Storage storage, int number) {
+            try (BulkWrite bulk = storage.startBulkWrite(Long.MAX_VALUE)) {
+                Batch first = values(number, 0, KEYS / 2);
+                first.remove(movingKey(number - 1));
+                bulk.add(first);
+                Batch second = values(number, KEYS / 2, KEYS);
+                second.put(movingKey(number), new byte[0]);
+                bulk.add(second);
+                bulk.commit();
+            }
+        }
+
+        private static Batch values(int number, int from, int to) {
+            Batch batch = new Batch();
+            for (int i = from; i < to; i++) {
+                batch.put(key(number, i), new byte[VALUE_BYTES]);
+            }
+            return batch;
         }
     }
 }

@@ -12,6 +12,7 @@ import static io.ibid.simulation.contract.StorageWords.remove;
 import static io.ibid.simulation.contract.StorageWords.text;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
@@ -68,6 +69,8 @@ public final class StorageContract {
                 new Check("empty keys and values are stored", StorageContract::storesEmptyArrays),
                 new Check("an entry moves again and again with removeOnce", StorageContract::movesWithRemoveOnce),
                 new Check("a batch of 50 MB is applied whole", StorageContract::takesLargeBatches),
+                new Check("a bulk write is one batch behind the earlier ones", StorageContract::commitsBulkWrite),
+                new Check("a bulk write without a commit leaves nothing", StorageContract::discardsBulkWrite),
                 new Check("everything is there after closing and opening", StorageContract::survivesReopening),
                 new Check(
                         "the weight of a range tells much from little, in memory and in files",
@@ -304,6 +307,69 @@ public final class StorageContract {
                 expect(true, Arrays.equals(value, snapshot.get(bytes(key(4_711)))));
                 expect(1 << 20, Objects.requireNonNull(snapshot.get(bytes("one"))).length);
             }
+        }
+    }
+
+    private static void commitsBulkWrite(Subject subject) {
+        List<String> after = List.of("a=a", "b=third", "d=first", "e=later", "f=second");
+        try (Storage storage = subject.open()) {
+            putAll(storage, "a", "b", "c");
+            try (BulkWrite bulk = storage.startBulkWrite(Long.MAX_VALUE)) {
+                if (bulk == null) {
+                    return;
+                }
+                bulk.add(puts("first", "g", "e", "d", "b"));
+                bulk.add(new Batch());
+                Batch second = puts("second", "f", "c", "b");
+                second.put(bytes("b"), bytes("third"));
+                second.remove(bytes("c"));
+                second.remove(bytes("g"));
+                bulk.add(second);
+                try (Snapshot before = storage.snapshot()) {
+                    bulk.commit();
+                    expect(List.of("a=a", "b=b", "c=c"), entries(before, "", null, false));
+                }
+            }
+            put(storage, "e", "later");
+            storage.sync();
+            expectEntries(after, storage);
+        }
+        try (Storage storage = subject.open()) {
+            expectEntries(after, storage);
+        }
+    }
+
+    private static void discardsBulkWrite(Subject subject) {
+        try (Storage storage = subject.open()) {
+            putAll(storage, "a");
+            try (BulkWrite bulk = storage.startBulkWrite(Long.MAX_VALUE)) {
+                if (bulk == null) {
+                    return;
+                }
+                bulk.add(puts("discarded", "a", "b"));
+            }
+            try (BulkWrite bulk = Objects.requireNonNull(storage.startBulkWrite(Long.MAX_VALUE))) {
+                bulk.add(puts("c", "c"));
+                bulk.commit();
+            }
+            expectEntries(List.of("a=a", "c=c"), storage);
+        }
+        try (Storage storage = subject.open()) {
+            expectEntries(List.of("a=a", "c=c"), storage);
+        }
+    }
+
+    private static Batch puts(String value, String... keys) {
+        Batch batch = new Batch();
+        for (String key : keys) {
+            batch.put(bytes(key), bytes(value));
+        }
+        return batch;
+    }
+
+    private static void expectEntries(List<String> expected, Storage storage) {
+        try (Snapshot snapshot = storage.snapshot()) {
+            expect(expected, entries(snapshot, "", null, false));
         }
     }
 

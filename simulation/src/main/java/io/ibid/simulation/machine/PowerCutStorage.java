@@ -3,9 +3,11 @@ package io.ibid.simulation.machine;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.threshold.DiskThreshold;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,6 +43,7 @@ public final class PowerCutStorage implements Storage {
     }
 
     private final Random random;
+    private final boolean hasBulkWrites;
     private final MemoryStorage head;
 
     /** The disk's content after the newest batch that is certain to survive. */
@@ -59,13 +62,18 @@ public final class PowerCutStorage implements Storage {
 
     private boolean gone;
 
-    /** An empty disk. */
+    /** An empty disk. It has bulk writes if the seed is odd. */
     public PowerCutStorage(long seed) {
-        this(new Random(seed), new MemoryStorage(), List.of(), new HashSet<>());
+        this(new Random(seed), new MemoryStorage(), List.of(), new HashSet<>(), seed % 2 != 0);
     }
 
     private PowerCutStorage(
-            Random random, MemoryStorage durable, List<MemoryStorage> unsynced, Set<ByteBuffer> spoiled) {
+            Random random,
+            MemoryStorage durable,
+            List<MemoryStorage> unsynced,
+            Set<ByteBuffer> spoiled,
+            boolean hasBulkWrites) {
+        this.hasBulkWrites = hasBulkWrites;
         this.spoiled = spoiled;
         this.random = random;
         this.durable = durable;
@@ -76,7 +84,7 @@ public final class PowerCutStorage implements Storage {
     /** The power goes off and on again: keeps what was synced and a random prefix of the other batches. */
     public synchronized PowerCutStorage cutPower() {
         gone = true;
-        return new PowerCutStorage(random, randomPrefix(), List.of(), spoiled);
+        return new PowerCutStorage(random, randomPrefix(), List.of(), spoiled, hasBulkWrites);
     }
 
     /**
@@ -88,12 +96,12 @@ public final class PowerCutStorage implements Storage {
             return cutPower();
         }
         gone = true;
-        return new PowerCutStorage(random, durable, unsynced, spoiled);
+        return new PowerCutStorage(random, durable, unsynced, spoiled, hasBulkWrites);
     }
 
     /** Another disk with all that is on this one now: a backup. */
     public synchronized PowerCutStorage copy(long seed) {
-        return new PowerCutStorage(new Random(seed), head.fork(), List.of(), new HashSet<>(spoiled));
+        return new PowerCutStorage(new Random(seed), head.fork(), List.of(), new HashSet<>(spoiled), hasBulkWrites);
     }
 
     private MemoryStorage randomPrefix() {
@@ -163,6 +171,11 @@ public final class PowerCutStorage implements Storage {
         }
         head.write(batch);
         unsynced.add(head.fork());
+    }
+
+    @Override
+    public @Nullable BulkWrite startBulkWrite(long bytes) {
+        return hasBulkWrites && bytes >= DiskThreshold.BULK_WRITE_BYTES.value() ? new BufferedBulkWrite(this) : null;
     }
 
     /** @throws AssertionError when a {@link Batch.RemoveOnce} breaks its promise, now or ever before */

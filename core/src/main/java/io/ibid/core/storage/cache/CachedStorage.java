@@ -2,9 +2,11 @@ package io.ibid.core.storage.cache;
 
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A storage with a cache of what is read in some of its tables. Writes and syncs go to the storage itself; snapshots show exactly what its own
@@ -38,6 +40,48 @@ public final class CachedStorage implements Storage {
         Pages after = cache.begin(batch);
         storage.write(batch);
         cache.end(after);
+    }
+
+    @Override
+    public @Nullable BulkWrite startBulkWrite(long bytes) {
+        BulkWrite bulk = storage.startBulkWrite(bytes);
+        return bulk == null ? null : new CacheClearingWrite(bulk);
+    }
+
+    /** Its keys are too many to remember, so its commit drops all pages. */
+    private final class CacheClearingWrite implements BulkWrite {
+        private final BulkWrite bulk;
+
+        CacheClearingWrite(BulkWrite bulk) {
+            this.bulk = bulk;
+        }
+
+        @Override
+        public boolean accepts(Batch.Operation operation) {
+            return bulk.accepts(operation);
+        }
+
+        @Override
+        public void add(Batch batch) {
+            bulk.add(batch);
+        }
+
+        @Override
+        public void commit() {
+            Pages after = cache.beginBulkWrite();
+            bulk.commit();
+            cache.end(after);
+        }
+
+        @Override
+        public void close() {
+            bulk.close();
+        }
+    }
+
+    @Override
+    public void deferMerges(boolean isDeferred) {
+        storage.deferMerges(isDeferred);
     }
 
     @Override

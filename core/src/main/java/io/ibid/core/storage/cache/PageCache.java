@@ -39,6 +39,10 @@ final class PageCache {
     private final long[] writtenVersions = new long[writtenKeys.length];
     private long written;
     private long newest;
+
+    /** The version of the last bulk write, which may have changed any key. */
+    private long lastBulkWrite;
+
     private final AtomicReference<State> state = new AtomicReference<>(new State(0, Pages.none()));
 
     /** Several threads may count at once: a count that is lost does not matter. */
@@ -72,6 +76,13 @@ final class PageCache {
             }
         }
         return within(before.after(batch));
+    }
+
+    /** As {@link #begin}, for a write whose keys are unknown. */
+    Pages beginBulkWrite() {
+        state.set(new State(UNSETTLED, Pages.none()));
+        lastBulkWrite = ++newest;
+        return Pages.none();
     }
 
     void end(Pages after) {
@@ -124,6 +135,9 @@ final class PageCache {
     }
 
     private boolean isWrittenSince(long version, Page page) {
+        if (version < lastBulkWrite) {
+            return true;
+        }
         for (long i = written - 1; i >= 0; i--) {
             if (QueryThreshold.PAGE_CACHE_WRITTEN_KEYS.observe(i < written - writtenKeys.length)) {
                 return true;

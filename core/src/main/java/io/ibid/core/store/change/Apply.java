@@ -53,7 +53,7 @@ import org.slf4j.Logger;
 public final class Apply {
     private static final Logger log = Logs.of(Apply.class);
 
-    private final Parts parts;
+    private final ChangeWrite output;
     private final Image base;
     private final long commit;
     private final Change change;
@@ -73,8 +73,8 @@ public final class Apply {
     /** Whether a unit has touched more than is remembered. */
     private boolean isUnitForgotten;
 
-    private Apply(Image base, long commit, Change change, Actor actor, Parts parts) {
-        this.parts = parts;
+    private Apply(Image base, long commit, Change change, Actor actor, ChangeWrite output) {
+        this.output = output;
         this.base = base;
         this.commit = commit;
         this.change = change;
@@ -93,10 +93,10 @@ public final class Apply {
      *
      * @param commit the number of the commit that it makes; of one that makes none, the newest there is
      * @param actor this node's, for the stubs that only this node has
-     * @param parts takes what is too much for one batch; the batch of the outcome is then the rest of it
+     * @param output takes what is too much for one batch; the batch of the outcome is then the rest of it
      */
-    public static Applied apply(Image base, long commit, Change change, Actor actor, Parts parts) {
-        return new Apply(base, commit, change, actor, parts).run();
+    public static Applied apply(Image base, long commit, Change change, Actor actor, ChangeWrite output) {
+        return new Apply(base, commit, change, actor, output).run();
     }
 
     private Applied run() {
@@ -132,7 +132,7 @@ public final class Apply {
                 tables.evictions(),
                 tables.indexes().indexes(),
                 feeds.finish(tables.identity().storeId()),
-                parts.isEmpty() && !isUnitForgotten ? touched : null,
+                !output.hasOverflowed() && !isUnitForgotten ? touched : null,
                 tables.collections(),
                 evicts,
                 behindReleasedCopy,
@@ -159,9 +159,9 @@ public final class Apply {
     }
 
     /** Behind each document: what has gathered may be too much for one batch. */
-    private void relieve() {
-        parts.relieve(batch);
-        if (!parts.isEmpty()) {
+    private void flushIfFull() {
+        output.flushIfFull(batch);
+        if (output.hasOverflowed()) {
             touched.clear();
         }
     }
@@ -183,7 +183,7 @@ public final class Apply {
     // ---- local
 
     private void document(Change.DocumentChange what) {
-        relieve();
+        flushIfFull();
         int collection = tables.collection(what.key().collection());
         switch (what) {
             case Change.Evict evict -> {
@@ -296,7 +296,7 @@ public final class Apply {
             encoded = writer.encode(document, commit, change.hlc());
         }
         tables.write(collection, key, record, encoded, stub, document::vv, entry);
-        relieve();
+        flushIfFull();
     }
 
     // ---- units
@@ -368,7 +368,7 @@ public final class Apply {
                 null,
                 document::vv,
                 new ChangeValue(false, sender, false, 0, signed));
-        relieve();
+        flushIfFull();
         touch(key, sender);
     }
 
@@ -378,7 +378,7 @@ public final class Apply {
         batch.put(
                 Keys.repair(sender, tables.collection(key.collection()), key.id()),
                 new ByteWriter(10).varint(commit).toByteArray());
-        relieve();
+        flushIfFull();
         if (!StoreThreshold.QUEUED_REPAIR_DOCUMENTS.isReachedBy(repairs.size())) {
             repairs.add(key);
         }

@@ -12,18 +12,17 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change that is larger than one batch may be, and still one commit.
+ * A redo log in the store itself, by which a change that exceeds one batch is still one commit.
  *
- * <p>What it writes is put down in the table of parts first, piece by piece, where nobody looks. Once all of it is there, one synced
- * entry of the metadata says so: from then on the change has happened, whatever becomes of the process. Batches of bounded size then
- * write the parts to their tables and remove them, each batch a few parts and exactly these; the last one removes the entry as well.
- * Readers keep the snapshot from before all this until that one is durable. When the store is opened with the entry there, the parts
- * that are left are written; parts without it belong to nothing and are removed. A part is a list of finished writes, not a piece of the
- * change, so that going on after a crash decides nothing anew.
+ * <p>The writes are first staged in the table of parts, which no reader looks at. One fsynced entry of the metadata is the commit point.
+ * Batches of bounded size then apply a few parts each and remove exactly these; the last batch removes the entry as well. Readers keep the
+ * earlier snapshot until that batch is durable. Opening a store that has the entry applies the remaining parts, and opening one without
+ * it removes them. A part is a list of finished writes, so recovery decides nothing anew.
  *
  * <p>One use; holder of the write lock.
  */
@@ -36,25 +35,16 @@ public final class Parts {
 
     /**
      * @param commit the commit that the change makes
-     * @param memory bounds the batch of a change that is written at once, and each batch of parts
+     * @param memory bounds each batch of parts
      */
-    public Parts(Storage storage, long commit, WriteMemory memory) {
+    Parts(Storage storage, long commit, WriteMemory memory) {
         this.storage = storage;
         this.commit = commit;
         this.memory = memory;
     }
 
-    /** Whether the change fits into one batch, as far as is known. */
-    public boolean isEmpty() {
+    boolean isEmpty() {
         return parts == 0;
-    }
-
-    /** Puts down what the batch holds, if that is much; it is empty then. */
-    void relieve(Batch batch) {
-        StoreThreshold threshold = isEmpty() ? StoreThreshold.WHOLE_COMMIT_BYTES : StoreThreshold.PART_BATCH_BYTES;
-        if (threshold.isExceededBy(batch.weight()) || !memory.holds(batch.weight())) {
-            putDown(batch);
-        }
     }
 
     private boolean isFull(Batch batch) {
@@ -65,8 +55,8 @@ public final class Parts {
         return StoreThreshold.COMMIT_PART_BYTES.isReachedBy(batch.weight());
     }
 
-    /** Drops each operation once it is in a part, so that the batch is not in memory twice. */
-    private void putDown(Batch batch) {
+    /** Turns the batch into parts, and drops each operation once it is in one, so that the batch is not in memory twice. */
+    void stage(Batch batch, Consumer<Batch> write) {
         ArrayDeque<Batch.Operation> operations = new ArrayDeque<>(batch.take());
         Batch staged = new Batch();
         Batch part = new Batch();
@@ -75,23 +65,20 @@ public final class Parts {
             if (fillsPart(part) || isFull(part) || operations.isEmpty()) {
                 staged.put(Keys.part(commit, parts++), PartCodec.write(part));
                 if (isFull(staged) || operations.isEmpty()) {
-                    storage.write(staged);
+                    write.accept(staged);
                     staged = new Batch();
                 }
             }
         }
     }
 
-    /** Writes the entry by which the change happens. {@link #finish} follows. */
-    public void decide(Batch last) {
-        putDown(last);
-        Batch begin = new Batch();
-        begin.put(Keys.meta(Keys.APPLYING), new Metadata.Applying(commit, parts, 0).encode());
-        storage.write(begin);
+    /** Adds the entry by which the change happens. {@link #finish} follows once the batch is written. */
+    void putCommitPoint(Batch batch) {
+        batch.put(Keys.meta(Keys.APPLYING), new Metadata.Applying(commit, parts, 0).encode());
     }
 
     /** Applies the parts: not yet durable when this returns, but certain. After a failure, another call continues. */
-    public void finish() {
+    void finish() {
         storage.sync();
         try {
             goOn(storage, this::isFull);
@@ -106,7 +93,7 @@ public final class Parts {
     }
 
     /** Removes the parts of a change that has failed. If the storage refuses that too, {@link #recover} removes them. */
-    public void discard(Throwable cause) {
+    void discard(Throwable cause) {
         if (!isEmpty()) {
             try {
                 clear(storage);

@@ -2,6 +2,7 @@ package io.ibid.core.sync.progress;
 
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Timers;
+import io.ibid.core.storage.Storage;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.SyncThreshold;
@@ -32,6 +33,7 @@ public final class ProgressiveSync {
     }
 
     private final Timers timers;
+    private final Storage storage;
     private final Runnable onEnd;
     private final SortedSet<QueryKey> queries = new TreeSet<>();
 
@@ -43,8 +45,12 @@ public final class ProgressiveSync {
     /** Runs in {@link Phase#AWAITING_SENDER}. */
     private Timers.Timer timeout = () -> {};
 
-    /** @param onEnd called when units need not be withheld any longer */
-    public ProgressiveSync(Timers timers, Runnable onEnd) {
+    /**
+     * @param storage defers its merges meanwhile, or it would rewrite the earlier batches again and again
+     * @param onEnd called when units need not be withheld any longer
+     */
+    public ProgressiveSync(Timers timers, Storage storage, Runnable onEnd) {
+        this.storage = storage;
         this.timers = timers;
         this.onEnd = onEnd;
     }
@@ -108,6 +114,7 @@ public final class ProgressiveSync {
             timeout.cancel();
         }
         phase = phase.transitionTo(next, this);
+        storage.deferMerges(phase != Phase.INACTIVE);
     }
 
     /** A copy of the queries that are partly visible through this sender's backfill. */

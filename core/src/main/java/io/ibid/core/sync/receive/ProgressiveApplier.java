@@ -1,11 +1,13 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.store.Decided;
+import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.progress.ProgressiveSync;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
@@ -32,6 +34,9 @@ final class ProgressiveApplier {
     private final UnitWriter writer;
     private final UnitApplier unit;
     private final HeldResponder held;
+
+    /** The staged size of the batches that this session has submitted. */
+    private long submittedBytes;
 
     ProgressiveApplier(
             ReceiveContext context,
@@ -64,7 +69,7 @@ final class ProgressiveApplier {
         if (writer.isBusy() || held.isBusy()) {
             return;
         }
-        long batchBytesMin = context.session().creditBytes(context.config()) / BATCHES_PER_CREDIT_WINDOW;
+        long batchBytesMin = batchBytesMin();
         for (ReceiveLane lane : lanes.backfills()) {
             if (lane.isProgressive()
                     && lane.staging().bytes() >= batchBytesMin
@@ -78,6 +83,14 @@ final class ProgressiveApplier {
                 }
             }
         }
+    }
+
+    /** The first batches are small, so that documents show early. Later ones grow, because each becomes a file that must be merged. */
+    private long batchBytesMin() {
+        SyncConfig config = context.config();
+        long stagedBytesMax = Math.min(config.stagedBytesInMemoryMax(), config.stagingBytesMax() / 2);
+        long grownBytes = SyncThreshold.PROGRESSIVE_BATCH_BYTES.cap(Math.min(submittedBytes, stagedBytesMax) / 2);
+        return Math.max(grownBytes, context.session().creditBytes(config) / BATCHES_PER_CREDIT_WINDOW);
     }
 
     /** The sender's commit up to which the live lane is applied. There is no limit while no query is live. */
@@ -103,6 +116,7 @@ final class ProgressiveApplier {
         context.registry().progressiveSync().start(context.sender(), keys);
         ResumeToken token = tokens.withPartial(lane.progressAfter(batch.getLast(), keys));
         StagedUnit staged = writer.prepare(batch, 0, token);
+        submittedBytes += staged.stagedBytes();
         context.registry().batchStarted(context.sender());
         writer.submit(staged, head -> head.unit(staged, staged.refusals()), decided -> {
             boolean isApplied = UnitWriter.isApplied(decided);

@@ -40,7 +40,8 @@ class ReceiverRegistryTest {
         return () -> runningTimers.remove(task);
     };
     private final MemoryAccounts memory = MemoryAccounts.ofHeap(1 << 30);
-    private final ProgressiveSync progressive = new ProgressiveSync(timers, () -> calls.add("progressive sync ended"));
+    private final ProgressiveSync progressive =
+            new ProgressiveSync(timers, new MemoryStorage(), () -> calls.add("progressive sync ended"));
     private final ReceiverRegistry registry = new ReceiverRegistry(
             new Env(
                     recording(Clock.class, "clock"),

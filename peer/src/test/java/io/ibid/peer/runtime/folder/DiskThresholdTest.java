@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
@@ -103,13 +104,30 @@ class DiskThresholdTest {
         SortedMap<Integer, byte[]> earlier = new TreeMap<>(model);
         try (Snapshot held = storage.snapshot()) {
             for (int step = 0; step < 80; step++) {
-                storage.write(nextBatch(model, random));
+                storage.deferMerges(step / 20 % 2 == 1);
+                write(storage, nextBatch(model, random));
                 if (random.nextInt(3) == 0) {
                     storage.sync();
                 }
             }
             assertHolds(held, earlier);
         }
+    }
+
+    /** As a bulk write, if the storage offers one. */
+    private static void write(Storage storage, Batch batch) {
+        Batch rest = new Batch();
+        try (BulkWrite bulk = storage.startBulkWrite(batch.bytes())) {
+            Batch direct = new Batch();
+            for (Batch.Operation operation : batch.operations()) {
+                (bulk != null && rest.isEmpty() && bulk.accepts(operation) ? direct : rest).add(operation);
+            }
+            if (bulk != null) {
+                bulk.add(direct);
+                bulk.commit();
+            }
+        }
+        storage.write(rest);
     }
 
     /** Odd keys are put once and removed once; even keys are overwritten. */

@@ -1,0 +1,75 @@
+package io.ibid.peer.rocksdb;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.threshold.DiskThreshold;
+import java.nio.file.Path;
+import java.util.concurrent.Executor;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
+
+/** Pauses RocksDB's compactions during a series of bulk writes, as long as the unmerged files are few enough for readers. Thread-safe. */
+final class MergeDeferral {
+
+    private static final Logger log = Logs.of(MergeDeferral.class);
+
+    private final Path directory;
+    private final RocksDB database;
+    private final Executor thread;
+
+    private volatile boolean isDeferred;
+
+    /** Whether RocksDB's compactions are off. Only the thread changes it. */
+    private volatile boolean isPaused;
+
+    /** @param thread runs one task at a time; changing an option waits for the disk */
+    MergeDeferral(Path directory, RocksDB database, Executor thread) {
+        this.directory = directory;
+        this.database = database;
+        this.thread = thread;
+    }
+
+    boolean isDeferred() {
+        return isDeferred;
+    }
+
+    void setDeferred(boolean isDeferred) {
+        this.isDeferred = isDeferred;
+        thread.execute(this::update);
+    }
+
+    void beforeWrite() {
+        if (shouldPause() != isPaused) {
+            thread.execute(this::update);
+        }
+    }
+
+    private boolean shouldPause() {
+        try {
+            return isDeferred
+                    && !DiskThreshold.DEFERRED_MERGE_FILES.isReachedBy(
+                            Long.parseLong(database.getProperty("rocksdb.num-files-at-level0")));
+        } catch (RocksDBException cause) {
+            throw Failures.of(directory, "read", cause);
+        }
+    }
+
+    private void update() {
+        try {
+            boolean pauses = shouldPause();
+            if (pauses != isPaused) {
+                database.setOptions(MutableColumnFamilyOptions.builder()
+                        .setDisableAutoCompactions(pauses)
+                        .build());
+                isPaused = pauses;
+            }
+        } catch (RocksDBException | IbidException cause) {
+            log.warn(
+                    "Switching the compactions of the store {} failed, and will be retried: {}",
+                    directory,
+                    cause.getMessage());
+        }
+    }
+}
