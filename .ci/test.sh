@@ -52,6 +52,16 @@ run_suite() {
   await_mavens
 }
 
+# Fast tests cost less than warming up their JVM, so each module gets only one.
+run_quick() {
+  local serving='^(server|cluster|transfer|bench)/'
+  options+=(-Dibid.test.jvms=1)
+  start_tests computing default-test 0 < <(test_sources | grep -E "$computing")
+  start_tests serving default-test 0 < <(test_sources | grep -E "$serving")
+  start_tests others default-test 0 < <(test_sources | grep -v -E "$computing|$serving")
+  await_mavens
+}
+
 # Runs the scaled classes of the part $1 whole, and of its other classes only the tests that are tagged `long`.
 run_part() {
   local scaled tagged only_long='-Dibid.tags.excluded=!long'
@@ -215,10 +225,10 @@ END
 
 run_tests() {
   local log=$home/test.log work=$home/test reports=target/surefire-reports started=$SECONDS
-  local options=() long= part= running= broken=
+  local options=() quick= long= part= running= broken=
   while [ $# -gt 0 ]; do
     case $1 in
-      --quick) options+=(-Dfast -Dibid.quick=true) reports=target/fast/surefire-reports ;;
+      --quick) options+=(-Dfast -Dibid.quick=true) quick=1 reports=target/fast/surefire-reports ;;
       --long)
         options+=(-Dibid.long=true) long=1
         case ${2:--} in -*) ;; *) part=$2 && shift ;; esac
@@ -242,7 +252,7 @@ run_tests() {
   start_maven build 0 -T2 -DskipTests verify
   await_mavens
   if [ -z "$broken" ]; then
-    if [ -n "$part" ]; then run_part "$part"; else run_suite; fi
+    if [ -n "$part" ]; then run_part "$part"; elif [ -n "$quick" ]; then run_quick; else run_suite; fi
   fi
   report
   local code=$?

@@ -23,7 +23,9 @@ class SourceTest {
     private static final String ORIGINAL_FILE = "DefaultDittoDependencies.java";
 
     /** Spelled in two halves, so that this file passes its own test. */
-    private static final Pattern UNFINISHED = Pattern.compile("\\b(TO" + "DO|FIX" + "ME|XX" + "X)\\b");
+    private static final List<String> MARKERS = List.of("TO" + "DO", "FIX" + "ME", "XX" + "X");
+
+    private static final Pattern UNFINISHED = Pattern.compile("\\b(" + String.join("|", MARKERS) + ")\\b");
 
     private static final Pattern EMPTY_CATCH = Pattern.compile("catch \\([^)]*\\) \\{\\s*}", Pattern.MULTILINE);
 
@@ -48,7 +50,10 @@ class SourceTest {
 
     @Test
     void nothing_is_left_unfinished() {
-        assertThat(offenders(text -> UNFINISHED.matcher(text).find())).isEmpty();
+        // The pattern alone takes seconds.
+        assertThat(offenders(text -> MARKERS.stream().anyMatch(text::contains)
+                        && UNFINISHED.matcher(text).find()))
+                .isEmpty();
     }
 
     @Test

@@ -86,6 +86,7 @@ public final class TransferRoutesTest {
     }
 
     @Test
+    @Tag("slow")
     void a_client_that_leaves_cancels_its_transfer(@TempDir Path folder) throws Exception {
         transfersAreBoundedAndFreed(folder, Tuning.production());
     }
