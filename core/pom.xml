@@ -8,7 +8,7 @@
   </parent>
   <artifactId>ibid-core</artifactId>
   <name>Ibid core</name>
-  <description>Ibid's engine: merging, storage, queries and the sync protocol. Internal; applications depend on ibid-peer.</description>
+  <description>Ibid's engine: merging, storage, queries and the sync protocol. Internal; applications depend on ibid-peer or ibid-lite.</description>
 
   <dependencies>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

@@ -19,6 +19,8 @@
   </properties>
 
   <dependencies>
+    <!-- Both, so that an application without native code only has to exclude ibid-peer. -->
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-lite</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId></dependency>
     <dependency><groupId>org.jetbrains.kotlin</groupId><artifactId>kotlin-stdlib</artifactId><version>${kotlin}</version></dependency>
     <!-- Jackson's module would bring an older version than that of the standard library. -->

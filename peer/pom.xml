@@ -32,6 +32,11 @@
   <build>
     <plugins>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
+      <!-- The API of this artifact is that of ibid-lite. -->
+      <plugin>
+        <artifactId>maven-javadoc-plugin</artifactId>
+        <configuration><sourcepath>${project.basedir}/../lite/src/main/java</sourcepath></configuration>
+      </plugin>
       <!-- ArchiveTest compares `ibid classpath` with this list. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -44,7 +44,7 @@ choose_java_options() {
   [ "$java_major" -lt 23 ] || java_options="$java_options --sun-misc-unsafe-memory-access=allow"
   [ "$java_major" -lt 25 ] || java_options="$java_options -XX:+UseCompactObjectHeaders -Xlog:aot=off:stderr"
   case $1 in
-    serve | peer | import | export | simulate) ;;
+    serve | peer | import | export | convert | simulate) ;;
     # Each round of a benchmark starts with a garbage collection. If that shrank the heap, the next round would pay for growing it.
     bench) java_options="$java_options -Xms1g" ;;
     # Short commands end before the C2 compiler pays off.

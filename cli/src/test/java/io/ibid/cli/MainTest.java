@@ -40,6 +40,7 @@ class MainTest {
                         "backup",
                         "bench",
                         "check",
+                        "convert",
                         "classpath",
                         "completion",
                         "databases",
