@@ -1,9 +1,9 @@
 package io.ibid.peer.rocksdb;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.disk.Damage;
+import io.ibid.core.storage.file.Damage;
+import io.ibid.core.storage.journal.Journal;
 import io.ibid.peer.disk.DurableFile;
-import io.ibid.peer.journal.Journal;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;

@@ -1,7 +1,8 @@
 package io.ibid.peer.rocksdb;
 
 import io.ibid.core.storage.Batch;
-import io.ibid.peer.journal.Journal;
+import io.ibid.core.storage.journal.Journal;
+import io.ibid.peer.disk.DiskFolder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -53,7 +54,7 @@ final class JournalledWrites implements Writes, Journal.Home {
         this.unlogged = settings.unlogged;
         this.lengths = lengths;
         this.size = size;
-        this.journal = new Journal(directory, settings.journalFileBytes, this);
+        this.journal = new Journal(new DiskFolder(directory), settings.journalFileBytes, this);
         try {
             if (!journal.recover(this::apply)) {
                 settleAll();

@@ -2,7 +2,7 @@ package io.ibid.peer.rocksdb;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.disk.Damage;
+import io.ibid.core.storage.file.Damage;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;

@@ -3,7 +3,7 @@ package io.ibid.peer.rocksdb;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Storage;
-import io.ibid.peer.disk.Damage;
+import io.ibid.core.storage.file.Damage;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
 import java.io.IOException;

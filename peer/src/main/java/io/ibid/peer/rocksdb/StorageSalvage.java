@@ -4,10 +4,11 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.Damage;
+import io.ibid.core.storage.journal.Journal;
 import io.ibid.core.store.check.BatchedWrites;
-import io.ibid.peer.disk.Damage;
+import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.engine.Profile;
-import io.ibid.peer.journal.Journal;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -68,7 +69,11 @@ public final class StorageSalvage {
                 }
             }
         }
-        Journal.salvage(directory, lengths.noted(), position, (entry, behind) -> target.write(BatchForm.read(entry)))
+        Journal.salvage(
+                        new DiskFolder(directory),
+                        lengths.noted(),
+                        position,
+                        (entry, behind) -> target.write(BatchForm.read(entry)))
                 .forEach(report);
         return areTablesWhole;
     }

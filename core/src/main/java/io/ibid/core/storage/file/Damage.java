@@ -1,4 +1,4 @@
-package io.ibid.peer.disk;
+package io.ibid.core.storage.file;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;

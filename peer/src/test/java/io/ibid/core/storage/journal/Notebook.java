@@ -1,5 +1,6 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
+import io.ibid.core.storage.file.Folder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,8 +1,9 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.disk.Damage;
-import io.ibid.peer.journal.Folder.Sheet;
+import io.ibid.core.storage.file.Damage;
+import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.file.OpenFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -52,7 +53,7 @@ final class JournalRecovery {
      */
     static JournalRecovery read(Folder folder, Map<String, Long> lengths, long position) throws IOException {
         JournalRecovery recovery = new JournalRecovery(folder, position);
-        List<String> files = folder.names();
+        List<String> files = Segments.names(folder);
         for (String file : lengths.keySet()) {
             if (!files.contains(file)) {
                 recovery.fault(file, "is missing");
@@ -60,8 +61,8 @@ final class JournalRecovery {
         }
         for (String file : files) {
             recovery.isEmpty = false;
-            try (Sheet sheet = folder.open(file)) {
-                long length = recovery.read(file, sheet);
+            try (OpenFile handle = folder.open(file)) {
+                long length = recovery.read(file, handle);
                 if (length < lengths.getOrDefault(file, 0L)) {
                     recovery.fault(file, "is truncated: it has " + length + " of " + lengths.get(file) + " bytes");
                 }
@@ -73,14 +74,14 @@ final class JournalRecovery {
     }
 
     /** Returns the length of the file. */
-    private long read(String file, Sheet sheet) throws IOException {
+    private long read(String file, OpenFile handle) throws IOException {
         byte[] piece = new byte[PIECE_BYTES];
         CRC32C crc = new CRC32C();
         Run run = new Run(file, 0, 0, 0);
         int length = piece.length;
         long start = 0;
         for (; length == piece.length; start += length) {
-            length = sheet.read(start, piece);
+            length = handle.read(start, piece, piece.length);
             for (int at = 0; at + Block.BYTES <= length; at += Block.BYTES) {
                 if (Block.isWhole(piece, at, crc)) {
                     long number = Block.number(piece, at);

@@ -1,8 +1,8 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
+import io.ibid.core.storage.file.Folder;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -113,11 +113,7 @@ public final class Journal implements AutoCloseable {
      *
      * @param fileBytes about how long its files are; a single entry may be longer
      */
-    public Journal(Path directory, long fileBytes, Home home) {
-        this(new DiskFolder(directory), fileBytes, home);
-    }
-
-    Journal(Folder folder, long fileBytes, Home home) {
+    public Journal(Folder folder, long fileBytes, Home home) {
         this.folder = folder;
         this.home = home;
         this.segments = new Segments(folder, fileBytes, home);
@@ -145,9 +141,9 @@ public final class Journal implements AutoCloseable {
      * @param lengths as {@link Lengths#noted}
      * @return one sentence for each damaged file, and one for what was dropped
      */
-    public static List<String> salvage(Path directory, Map<String, Long> lengths, long position, Replay replay)
+    public static List<String> salvage(Folder folder, Map<String, Long> lengths, long position, Replay replay)
             throws IOException {
-        JournalRecovery recovery = JournalRecovery.read(new DiskFolder(directory), lengths, position);
+        JournalRecovery recovery = JournalRecovery.read(folder, lengths, position);
         recovery.replay(replay);
         return recovery.losses();
     }
@@ -162,7 +158,7 @@ public final class Journal implements AutoCloseable {
         synchronized (syncing) {
             synchronized (writing) {
                 segments.close();
-                List<String> files = folder.names();
+                List<String> files = Segments.names(folder);
                 home.lengths().forget(files);
                 for (String file : files) {
                     folder.delete(file);

@@ -1,7 +1,8 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
+import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.file.OpenFile;
 import io.ibid.core.threshold.DiskThreshold;
-import io.ibid.peer.journal.Folder.Sheet;
 import java.io.IOException;
 import java.util.Arrays;
 
@@ -22,7 +23,7 @@ final class Segment {
 
     private final Folder folder;
     private final String name;
-    private final Sheet sheet;
+    private final OpenFile handle;
     private final long bytesMax;
     private boolean isNew = true;
     private long used;
@@ -39,7 +40,7 @@ final class Segment {
     Segment(Folder folder, String name, long bytesMax) throws IOException {
         this.folder = folder;
         this.name = name;
-        this.sheet = folder.open(name);
+        this.handle = folder.open(name);
         this.bytesMax = bytesMax;
     }
 
@@ -97,7 +98,7 @@ final class Segment {
         long end = pageEnd(used + length);
         int whole = Math.toIntExact(end - used);
         Arrays.fill(blocks, length, whole, (byte) 0);
-        sheet.write(used, blocks, whole);
+        handle.write(used, blocks, whole);
         used += length;
         if (end > filled) {
             filled = end;
@@ -119,7 +120,7 @@ final class Segment {
     private void fill(long end) throws IOException {
         for (long at = filled; at < end; at += ZEROS.length) {
             int length = (int) Math.min(ZEROS.length, end - at);
-            sheet.write(at, ZEROS, length);
+            handle.write(at, ZEROS, length);
             filled = at + length;
         }
     }
@@ -127,7 +128,7 @@ final class Segment {
     /** Returns once everything is on disk that was written before, with a length that the file keeps from now on. */
     long force() throws IOException {
         long length = filled;
-        sheet.force();
+        handle.force();
         if (isNew) {
             folder.force();
             isNew = false;
@@ -136,7 +137,7 @@ final class Segment {
     }
 
     void close() throws IOException {
-        sheet.close();
+        handle.close();
     }
 
     void delete() throws IOException {

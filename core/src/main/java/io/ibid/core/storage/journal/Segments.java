@@ -1,15 +1,20 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
+import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.journal.Journal.Home;
 import io.ibid.core.threshold.DiskThreshold;
-import io.ibid.peer.journal.Journal.Home;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The files of a journal in flight, which take turns. For whoever writes. */
 final class Segments {
+
+    /** Earlier versions wrote {@code .log}, which invites log cleaners. */
+    private static final Pattern NAME = Pattern.compile("journal-[0-9]+\\.(wal|log)");
 
     private final Folder folder;
     private final long fileBytes;
@@ -24,6 +29,13 @@ final class Segments {
         this.folder = folder;
         this.fileBytes = fileBytes;
         this.home = home;
+    }
+
+    /** The journal's files in the folder. */
+    static List<String> names(Folder folder) throws IOException {
+        return folder.names().stream()
+                .filter(name -> NAME.matcher(name).matches())
+                .toList();
     }
 
     /**

@@ -1,5 +1,7 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
+import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.file.OpenFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,12 +118,17 @@ final class FrailFolder implements Folder {
     }
 
     @Override
-    public Sheet open(String name) {
+    public OpenFile open(String name) {
         Content content = files.computeIfAbsent(name, made -> new Content());
-        return new Sheet() {
+        return new OpenFile() {
             @Override
-            public int read(long position, byte[] into) {
-                int length = Math.clamp(content.now.length - position, 0, into.length);
+            public long length() {
+                return content.now.length;
+            }
+
+            @Override
+            public int read(long position, byte[] into, int wanted) {
+                int length = Math.clamp(content.now.length - position, 0, wanted);
                 System.arraycopy(content.now, (int) Math.min(position, content.now.length), into, 0, length);
                 return length;
             }

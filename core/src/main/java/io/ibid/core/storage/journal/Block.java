@@ -1,4 +1,4 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;

@@ -1,4 +1,4 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
 import java.io.IOException;
 import java.util.Arrays;

@@ -1,12 +1,14 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.file.Folder;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.disk.DiskFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

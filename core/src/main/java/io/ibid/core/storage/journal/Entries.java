@@ -1,7 +1,8 @@
-package io.ibid.peer.journal;
+package io.ibid.core.storage.journal;
 
-import io.ibid.peer.journal.Folder.Sheet;
-import io.ibid.peer.journal.JournalRecovery.Run;
+import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.file.OpenFile;
+import io.ibid.core.storage.journal.JournalRecovery.Run;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ final class Entries implements AutoCloseable {
 
     private long pieceBehind;
     private @Nullable Run run;
-    private @Nullable Sheet sheet;
+    private @Nullable OpenFile handle;
 
     Entries(Folder folder, List<Run> runs, long position, long behindNumber) {
         this.folder = folder;
@@ -86,12 +87,12 @@ final class Entries implements AutoCloseable {
         long number = position / Block.CONTENT_BYTES;
         if (number < pieceFirst || number >= pieceBehind) {
             Run at = runOf(number);
-            if (sheet == null || !at.equals(run)) {
+            if (handle == null || !at.equals(run)) {
                 close();
-                sheet = folder.open(at.file());
+                handle = folder.open(at.file());
                 run = at;
             }
-            sheet.read(at.at() + (number - at.first()) * Block.BYTES, piece);
+            handle.read(at.at() + (number - at.first()) * Block.BYTES, piece, piece.length);
             pieceFirst = number;
             pieceBehind = Math.min(at.behind(), number + PIECE_BLOCKS);
         }
@@ -107,9 +108,9 @@ final class Entries implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (sheet != null) {
-            sheet.close();
-            sheet = null;
+        if (handle != null) {
+            handle.close();
+            handle = null;
         }
     }
 }

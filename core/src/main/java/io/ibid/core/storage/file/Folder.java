@@ -1,0 +1,28 @@
+package io.ibid.core.storage.file;
+
+import java.io.IOException;
+import java.util.List;
+
+/**
+ * A flat set of named files. Thread-safe. Its {@code toString} names it in errors.
+ *
+ * <p>Callers never rename a file, open it twice at a time, or delete it while it is open. So a browser can implement this on a pool of
+ * handles that it opens ahead.
+ */
+public interface Folder {
+
+    /** The names of all files, in no order. Some may belong to others. */
+    List<String> names() throws IOException;
+
+    /** Opens a file, and creates it if it is absent. */
+    OpenFile open(String name) throws IOException;
+
+    /** Deletes a file if it exists. */
+    void delete(String name) throws IOException;
+
+    /** Returns once all earlier creations and deletions are durable. */
+    void force() throws IOException;
+
+    /** How many more bytes the files may take. */
+    long freeBytes();
+}

@@ -1,0 +1,65 @@
+package io.ibid.peer.disk;
+
+import io.ibid.core.storage.file.OpenFile;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * Open twice, because each of Java's ways to a file lacks something: a {@code FileChannel} is closed when a thread is interrupted that
+ * uses it, and threads of the application do; a {@link RandomAccessFile} forces the file's times to the disk as well, and the
+ * asynchronous channel writes on a thread of its own.
+ */
+final class DiskFile implements OpenFile {
+    private final RandomAccessFile content;
+    private final AsynchronousFileChannel disk;
+
+    DiskFile(Path file) throws IOException {
+        content = new RandomAccessFile(file.toFile(), "rw");
+        try {
+            disk = AsynchronousFileChannel.open(file, StandardOpenOption.WRITE);
+        } catch (IOException | RuntimeException cause) {
+            content.close();
+            throw cause;
+        }
+    }
+
+    @Override
+    public synchronized int read(long position, byte[] into, int length) throws IOException {
+        content.seek(position);
+        int read = 0;
+        while (read < length) {
+            int more = content.read(into, read, length - read);
+            if (more < 0) {
+                break;
+            }
+            read += more;
+        }
+        return read;
+    }
+
+    @Override
+    public synchronized void write(long position, byte[] from, int length) throws IOException {
+        content.seek(position);
+        content.write(from, 0, length);
+    }
+
+    @Override
+    public synchronized long length() throws IOException {
+        return content.length();
+    }
+
+    @Override
+    public void force() throws IOException {
+        disk.force(false);
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        try (disk) {
+            content.close();
+        }
+    }
+}
