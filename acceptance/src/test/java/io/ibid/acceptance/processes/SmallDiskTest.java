@@ -137,7 +137,7 @@ class SmallDiskTest {
 
     /** The disk fills before the files are written, before their commit, or before their merge. */
     @ParameterizedTest
-    @CsvSource({"0, 2000000", "50, 0", "50, 150000", "50, 2000000"})
+    @CsvSource({"0, 2000000", "50, 0", "50, 150000", "50, 3000000"})
     @Tag("long")
     void a_bulk_write_on_a_full_disk_leaves_all_or_nothing(int filesBefore, int leftBytes) throws Exception {
         try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 64)) {
@@ -180,7 +180,7 @@ class SmallDiskTest {
             }
             return true;
         } catch (IbidException e) {
-            assertThat(e).isNotInstanceOf(PermanentStorageException.class).hasMessageContaining("disk");
+            assertThat(e).isNotInstanceOf(PermanentStorageException.class).hasMessageContaining("the disk is full");
             return false;
         }
     }

@@ -32,7 +32,10 @@ final class JournalledWrites implements Writes, Journal.Home {
     private final RocksDB database;
     private final MemtableWrites unlogged;
     private final ReadOptions onlyFiles = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER);
-    private final FlushOptions untilDone = new FlushOptions().setWaitForFlush(true);
+    /** Without allowing a stall, a flush first waits for compactions, which never end on a full disk. */
+    private final FlushOptions untilDone =
+            new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true);
+
     private final FileLengths lengths;
     private final StoreSize size;
     private final Journal journal;

@@ -27,15 +27,19 @@ final class MemtableWrites implements AutoCloseable {
             return;
         }
         long workedAtNs = System.nanoTime();
+        long failuresBefore = backgroundFailures(database);
         while (database.getLongProperty("rocksdb.is-write-stopped") != 0) {
             if (isWorking(database)) {
                 workedAtNs = System.nanoTime();
-            } else if (System.nanoTime() - workedAtNs > IDLE_NS_MAX) {
-                throw new RocksDBException("writes wait for a compaction, which needs more free disk space");
             }
+            boolean isStuck =
+                    backgroundFailures(database) > failuresBefore || System.nanoTime() - workedAtNs > IDLE_NS_MAX;
             LockSupport.parkNanos(POLL_NS);
             if (tryAtOnce(database, batch)) { // throws once the background work has failed
                 return;
+            }
+            if (isStuck) {
+                throw new RocksDBException("the disk is full: writes wait for a compaction, which needs more space");
             }
         }
         database.write(throttled, batch);
@@ -51,6 +55,11 @@ final class MemtableWrites implements AutoCloseable {
             }
             return false;
         }
+    }
+
+    /** A compaction without space fails once a second, and counts as running during its backoff. */
+    private static long backgroundFailures(RocksDB database) throws RocksDBException {
+        return database.getLongProperty("rocksdb.background-errors");
     }
 
     private static boolean isWorking(RocksDB database) throws RocksDBException {

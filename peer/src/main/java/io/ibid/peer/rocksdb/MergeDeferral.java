@@ -3,6 +3,7 @@ package io.ibid.peer.rocksdb;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.peer.disk.FreeSpace;
 import java.nio.file.Path;
 import java.util.concurrent.Executor;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -10,7 +11,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 
-/** Pauses RocksDB's compactions during a series of bulk writes, as long as the unmerged files are few enough for readers. Thread-safe. */
+/** Pauses RocksDB's compactions during a series of bulk writes, as long as the unmerged files are few enough for readers, and the disk has
+ * space to merge them later. Thread-safe. */
 final class MergeDeferral {
 
     private static final Logger log = Logs.of(MergeDeferral.class);
@@ -49,6 +51,7 @@ final class MergeDeferral {
     private boolean shouldPause() {
         try {
             return isDeferred
+                    && FreeSpace.of(directory) / 2 > database.getLongProperty("rocksdb.live-sst-files-size")
                     && !DiskThreshold.DEFERRED_MERGE_FILES.isReachedBy(
                             Long.parseLong(database.getProperty("rocksdb.num-files-at-level0")));
         } catch (RocksDBException cause) {

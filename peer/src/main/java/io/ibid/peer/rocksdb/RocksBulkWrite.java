@@ -61,10 +61,10 @@ final class RocksBulkWrite implements BulkWrite {
             Reserved.reject(operations.getLast().key());
             storage.change(() -> {
                 if (files.isEmpty()) {
-                    deleteFiles(
-                            directory); // writing over a leftover would change the ingested file that it is a link to
+                    // Writing over a leftover would change the ingested file that it is a link to.
+                    deleteFiles(directory);
                 }
-                requireSpace(batch.weight());
+                requireSpace(batch.bytes());
                 String file = directory.resolve(PREFIX + files.size() + SUFFIX).toString();
                 files.add(file);
                 write(operations, file);
@@ -73,10 +73,10 @@ final class RocksBulkWrite implements BulkWrite {
         }
     }
 
-    /** A file that fills the disk would make a flush or compaction beside it fail. */
+    /** For this file, and for the merge of all: RocksDB stops writes while many files cannot be merged. */
     private void requireSpace(long fileBytes) {
         long freeBytes = FreeSpace.of(directory);
-        long neededBytes = fileBytes + DiskThreshold.DISK_FULL_BYTES.value();
+        long neededBytes = 2 * fileBytes + bytes + DiskThreshold.DISK_FULL_BYTES.value();
         if (freeBytes < neededBytes) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND,
