@@ -1,5 +1,6 @@
 package io.ibid;
 
+import io.ibid.core.platform.AboveApi26;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Flow;
@@ -9,13 +10,14 @@ import org.jspecify.annotations.Nullable;
  * The results of a query as a reactive stream, each as what a function makes of it. Every subscriber has an observer of its own, from its
  * first request on, and is given the newest result whenever it has asked for one more. The stream ends when the database is closed.
  */
+@AboveApi26("Only an app that asks for a Flow.Publisher loads it")
 final class ResultPublisher<R> implements Flow.Publisher<R> {
     private final StoreObservers observers;
     private final String query;
     private final @Nullable Map<String, ?> arguments;
     private final DittoQueryResultHandler<R> transform;
 
-    ResultPublisher(
+    private ResultPublisher(
             StoreObservers observers,
             String query,
             @Nullable Map<String, ?> arguments,
@@ -24,6 +26,15 @@ final class ResultPublisher<R> implements Flow.Publisher<R> {
         this.query = query;
         this.arguments = arguments;
         this.transform = transform;
+    }
+
+    /** Returns the interface, so that verifying the caller does not load it. */
+    static <R> Flow.Publisher<R> of(
+            StoreObservers observers,
+            String query,
+            @Nullable Map<String, ?> arguments,
+            DittoQueryResultHandler<R> transform) {
+        return new ResultPublisher<>(observers, query, arguments, transform);
     }
 
     @Override
@@ -35,7 +46,7 @@ final class ResultPublisher<R> implements Flow.Publisher<R> {
     }
 
     /** One subscriber's. Signals are serial because deliveries are; the lock guards the fields and is not held in a signal. */
-    final class Subscription implements Flow.Subscription {
+    final class Subscription implements Flow.Subscription, StoreObservers.ResultStream {
         private final Flow.Subscriber<? super R> subscriber;
         private long wanted;
         private boolean started;
@@ -139,7 +150,8 @@ final class ResultPublisher<R> implements Flow.Publisher<R> {
             }
         }
 
-        void complete() {
+        @Override
+        public void complete() {
             if (end()) {
                 subscriber.onComplete();
             }

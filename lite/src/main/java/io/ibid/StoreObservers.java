@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class StoreObservers {
     private final OpenDatabase database;
     private final Set<DittoStoreObserver> active = ConcurrentHashMap.newKeySet();
-    private final Set<ResultPublisher<?>.Subscription> subscriptions = ConcurrentHashMap.newKeySet();
+    private final Set<ResultStream> subscriptions = ConcurrentHashMap.newKeySet();
 
     StoreObservers(OpenDatabase database) {
         this.database = database;
@@ -72,14 +72,19 @@ final class StoreObservers {
             String query, @Nullable Map<String, ?> arguments, DittoQueryResultHandler<R> transform) {
         Objects.requireNonNull(query, "query");
         Objects.requireNonNull(transform, "transform");
-        return new ResultPublisher<>(this, query, arguments, transform);
+        return ResultPublisher.of(this, query, arguments, transform);
     }
 
-    void opened(ResultPublisher<?>.Subscription subscription) {
+    /** A subscription to a publisher, under a type that loads without {@link Flow}. */
+    interface ResultStream {
+        void complete();
+    }
+
+    void opened(ResultStream subscription) {
         subscriptions.add(subscription);
     }
 
-    void closed(ResultPublisher<?>.Subscription subscription) {
+    void closed(ResultStream subscription) {
         subscriptions.remove(subscription);
     }
 
@@ -107,6 +112,6 @@ final class StoreObservers {
 
     void close() {
         active.forEach(DittoStoreObserver::cancel);
-        subscriptions.forEach(ResultPublisher.Subscription::complete);
+        subscriptions.forEach(ResultStream::complete);
     }
 }

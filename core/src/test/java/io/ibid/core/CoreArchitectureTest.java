@@ -35,13 +35,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class CoreArchitectureTest {
     private static final String ROOT = "io.ibid.core.";
 
-    /** Each package of the core and the packages that it may import, besides itself, {@code error}, {@code threshold} and {@code memory}. */
+    /** Each package of the core and the packages that it may import, besides itself, {@code error}, {@code threshold}, {@code memory} and {@code platform}. */
     private static final TreeMap<String, List<String>> IMPORTS = new TreeMap<>();
 
     static {
         IMPORTS.put("error", List.of());
         IMPORTS.put("threshold", List.of());
         IMPORTS.put("memory", List.of());
+        IMPORTS.put("platform", List.of());
         IMPORTS.put("value", List.of());
         IMPORTS.put("storage", List.of());
         IMPORTS.put("env", List.of("storage"));
@@ -156,6 +157,7 @@ class CoreArchitectureTest {
         allowed.add("error");
         allowed.add("threshold");
         allowed.add("memory");
+        allowed.add("platform");
         String[] patterns = allowed.stream().map(target -> ROOT + target + "..").toArray(String[]::new);
         classes()
                 .that()

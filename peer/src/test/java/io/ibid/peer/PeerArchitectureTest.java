@@ -54,7 +54,8 @@ class PeerArchitectureTest {
     void only_the_transport_and_mdns_open_sockets() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages("io.ibid.peer.transport..", "io.ibid.peer.discovery.mdns")
+                .resideOutsideOfPackages(
+                        "io.ibid.peer.transport..", "io.ibid.peer.platform", "io.ibid.peer.discovery.mdns")
                 .should()
                 .dependOnClassesThat(ARE_SOCKETS)
                 .check(IBID);

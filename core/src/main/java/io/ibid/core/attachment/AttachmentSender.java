@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ final class AttachmentSender {
     private final ChannelLink link;
     private final Fetches fetches;
     private final Inventory inventory;
-    private final SequencedMap<AttachmentId, Want> wants = new LinkedHashMap<>();
+    private final LinkedHashMap<AttachmentId, Want> wants = new LinkedHashMap<>();
     private final Queue<Job> jobs = new ArrayDeque<>();
     private final Queue<Piece> ready = new ArrayDeque<>();
     private @Nullable Piece piece;

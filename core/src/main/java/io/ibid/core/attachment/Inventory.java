@@ -9,7 +9,6 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ final class Inventory {
     final BlobTable table;
     private final Supplier<Published> published;
 
-    private final SequencedMap<AttachmentId, byte[]> nodesById = new LinkedHashMap<>();
+    private final LinkedHashMap<AttachmentId, byte[]> nodesById = new LinkedHashMap<>();
 
     Inventory(Env env, BlobTable table, Supplier<Published> published) {
         this.env = env;

@@ -20,7 +20,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -57,7 +56,7 @@ final class OutgoingOffers {
     private final SortedMap<Reference, Pending> pending = new TreeMap<>();
 
     /** The contents that a remote peer has stopped fetching, so that it probably has them. */
-    private final SequencedMap<AttachmentId, AttachmentPeer> dropped = new LinkedHashMap<>();
+    private final LinkedHashMap<AttachmentId, AttachmentPeer> dropped = new LinkedHashMap<>();
 
     /** The contents that a server has refused for their size. They are still offered, since the server may get an object store. */
     private final Set<AttachmentId> tooLarge = new ConcurrentSkipListSet<>();

@@ -3,7 +3,6 @@ package io.ibid.core.attachment;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class PartialChunks {
     private record Key(String peer, AttachmentId id, int chunk) {}
 
-    private final SequencedMap<Key, Source.Pieces> kept = new LinkedHashMap<>();
+    private final LinkedHashMap<Key, Source.Pieces> kept = new LinkedHashMap<>();
 
     void keep(AttachmentPeer peer, AttachmentId id, int chunk, Source.Pieces pieces) {
         if (pieces.filled() > 0 && peer.link().sendsReceipts()) {

@@ -5,7 +5,6 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class Sources {
     private final Fetches all;
     private final AttachmentId id;
-    private final SequencedMap<AttachmentPeer, Source> byPeer = new LinkedHashMap<>();
+    private final LinkedHashMap<AttachmentPeer, Source> byPeer = new LinkedHashMap<>();
     private final SortedSet<String> liars = new TreeSet<>();
     /** Chunks that are here. */
     private BitSet present = new BitSet();

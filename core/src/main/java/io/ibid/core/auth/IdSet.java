@@ -1,11 +1,11 @@
 package io.ibid.core.auth;
 
+import io.ibid.core.platform.Hex;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Sha256;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -117,8 +117,6 @@ public final class IdSet implements Comparable<IdSet> {
 
     @Override
     public String toString() {
-        return Arrays.stream(terms)
-                .mapToObj(HexFormat.of()::toHexDigits)
-                .collect(Collectors.joining(" AND ", "(", ")"));
+        return Arrays.stream(terms).mapToObj(Hex::format).collect(Collectors.joining(" AND ", "(", ")"));
     }
 }

@@ -4,6 +4,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
@@ -13,7 +14,6 @@ import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -91,7 +91,7 @@ public final class Revocation {
         this.reason = reason;
         this.createdAtMs = createdAtMs;
         this.signature = signer.apply(signed.clone());
-        this.id = HexFormat.of().formatHex(Sha256.digest().digest(signed), 0, ID_BYTES);
+        this.id = Hex.format(Sha256.digest().digest(signed), 0, ID_BYTES);
     }
 
     private static void requireSize(long signedBytes) {

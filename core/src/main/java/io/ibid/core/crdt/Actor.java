@@ -1,12 +1,12 @@
 package io.ibid.core.crdt;
 
+import io.ibid.core.platform.Hex;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Sha256;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
-import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,6 +115,6 @@ public final class Actor implements Comparable<Actor> {
     /** 32 hexadecimal digits. */
     @Override
     public String toString() {
-        return HexFormat.of().formatHex(bytes());
+        return Hex.format(bytes());
     }
 }

@@ -140,7 +140,7 @@ final class EntryTree {
             }
             Node next = rest < before ? node.left : node.right;
             if (next == null) {
-                throw new IndexOutOfBoundsException(index);
+                throw new IndexOutOfBoundsException("no entry " + index);
             }
             rest -= rest < before ? 0 : before + 1;
             node = next;

@@ -6,7 +6,6 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class RecordQueue {
     private final LinkShare link;
     private final Function<PeerKey, @Nullable SignedRecord> records;
-    private SequencedSet<PeerKey> owners = new LinkedHashSet<>();
+    private LinkedHashSet<PeerKey> owners = new LinkedHashSet<>();
     private boolean isWaitingForLink;
 
     RecordQueue(ChannelLink link, Function<PeerKey, @Nullable SignedRecord> records) {

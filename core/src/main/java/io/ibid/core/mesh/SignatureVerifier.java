@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
@@ -40,7 +39,7 @@ final class SignatureVerifier {
 
     /** The latest unverified record of each owner from one neighbour, in the order of arrival. */
     private final class Queue {
-        private final SequencedMap<PeerKey, SignedRecord> records = new LinkedHashMap<>();
+        private final LinkedHashMap<PeerKey, SignedRecord> records = new LinkedHashMap<>();
         private final ChannelLink source;
         private long bytes;
 

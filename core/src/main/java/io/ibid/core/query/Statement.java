@@ -33,9 +33,9 @@ import io.ibid.core.query.syntax.Parser;
 import io.ibid.core.query.syntax.QueryException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -74,10 +74,9 @@ public final class Statement {
                 .max()
                 .orElse(1);
         layout = preparation.compiler().layout(terms);
-        SequencedMap<String, Integer> places = preparation.compiler().parameters();
-        parameters = places.sequencedKeySet().toArray(new String[0]);
-        parameterPlaces =
-                places.sequencedValues().stream().mapToInt(Integer::intValue).toArray();
+        LinkedHashMap<String, Integer> places = preparation.compiler().parameters();
+        parameters = places.keySet().toArray(new String[0]);
+        parameterPlaces = places.values().stream().mapToInt(Integer::intValue).toArray();
         warnings = preparation.warnings();
         arrayWarnings = preparation.arrayWarnings();
         collections = collections(program, false);

@@ -39,7 +39,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -127,7 +126,7 @@ public final class SubscriptionQuery implements RowFilter {
             Expression where = select.where() == null
                     ? null
                     : preparation.binder(List.of(term)).bind(select.where(), "WHERE");
-            SequencedMap<String, String> canonicalNames = new LinkedHashMap<>();
+            LinkedHashMap<String, String> canonicalNames = new LinkedHashMap<>();
             String canonical = head(term);
             ConditionFilter condition = null;
             if (where != null) {

@@ -5,6 +5,7 @@ import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Signatures;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.MalformedException;
@@ -12,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -87,7 +87,7 @@ final class RevocationPeer implements SideChannel.Handler {
         phase = Phase.STREAMING;
         Set<String> theirs = new TreeSet<>();
         for (int at = 0; at < ids.length; at += Revocation.ID_BYTES) {
-            theirs.add(HexFormat.of().formatHex(ids, at, at + Revocation.ID_BYTES));
+            theirs.add(Hex.format(ids, at, at + Revocation.ID_BYTES));
         }
         enqueue(revocations.all().stream()
                 .filter(own -> !theirs.contains(own.id()))

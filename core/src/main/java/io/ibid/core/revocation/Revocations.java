@@ -10,6 +10,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.threshold.ChannelThreshold;
@@ -19,7 +20,6 @@ import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -267,12 +267,12 @@ public final class Revocations implements SideChannel, SystemCollection {
 
     /** Any thread. The {@link #digest} in hex, by which a device tells its server at a login that it lacks nothing. */
     public String digestText() {
-        return HexFormat.of().formatHex(Sha256.digest().digest(ids()));
+        return Hex.format(Sha256.digest().digest(ids()));
     }
 
     /** All ids in ascending order, as bytes. */
     byte[] ids() {
-        return HexFormat.of().parseHex(String.join("", byId.keySet()));
+        return Hex.parse(String.join("", byId.keySet()));
     }
 
     /**

@@ -9,7 +9,6 @@ import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.SequencedSet;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -27,9 +26,9 @@ final class CircuitPeer implements SideChannel.Handler {
 
     private final SortedMap<Long, Leg> incoming = new TreeMap<>();
     /** Legs that wait for a place in {@link #outgoing}. */
-    private final SequencedSet<Leg> waiting = new LinkedHashSet<>();
+    private final LinkedHashSet<Leg> waiting = new LinkedHashSet<>();
     /** Legs that may have a message to send. */
-    private final SequencedSet<Leg> ready = new LinkedHashSet<>();
+    private final LinkedHashSet<Leg> ready = new LinkedHashSet<>();
 
     private long lastNumber;
     /** Polling a leg calls its listener, which may schedule legs of this link. */

@@ -4,10 +4,9 @@ import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.SequencedSet;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ public final class Circuits implements SideChannel {
     private final PeerKey own;
     private final boolean isServer;
     /** Oldest first. */
-    private final SequencedSet<CircuitPeer> peers = new LinkedHashSet<>();
+    private final List<CircuitPeer> peers = new ArrayList<>();
 
     private @Nullable Consumer<Leg> acceptor;
 

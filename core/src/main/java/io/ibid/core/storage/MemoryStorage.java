@@ -2,8 +2,8 @@ package io.ibid.core.storage;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.storage.Tree.Node;
-import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -69,7 +69,7 @@ public final class MemoryStorage implements Storage {
         Leaf leaf = Tree.leaf(root, key);
         int at = leaf == null ? -1 : leaf.find(key);
         if (leaf == null || at < 0 || leaf.isOverwritten(at)) {
-            throw new AssertionError("removeOnce of the key " + HexFormat.of().formatHex(key)
+            throw new AssertionError("removeOnce of the key " + Hex.format(key)
                     + (at < 0 ? ", which is absent" : ", which was put more than once"));
         }
         return Tree.remove(root, key);

@@ -1,8 +1,6 @@
 package io.ibid.core.value;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.ibid.core.platform.ArrayViews;
 
 /**
  * Where things stand in the binary form. All functions are given the range that a value may take and check every step against it,
@@ -15,9 +13,6 @@ final class BinaryLayout {
     static final int WIDTH_SHIFT = 6;
     static final long ABSENT = -1;
 
-    private static final VarHandle SHORTS = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-
     private BinaryLayout() {}
 
     /** The base-2 logarithm of the bytes that an end takes in a container of such size. */
@@ -29,8 +24,8 @@ final class BinaryLayout {
         int at = table + (index << width);
         switch (width) {
             case 0 -> bytes[at] = (byte) end;
-            case 1 -> SHORTS.set(bytes, at, (short) end);
-            default -> INTS.set(bytes, at, end);
+            case 1 -> ArrayViews.putShort(bytes, at, (short) end);
+            default -> ArrayViews.putInt(bytes, at, end);
         }
     }
 
@@ -39,8 +34,8 @@ final class BinaryLayout {
         int at = table + (index << width);
         return switch (width) {
             case 0 -> bytes[at] & 0xff;
-            case 1 -> (short) SHORTS.get(bytes, at) & 0xffff;
-            default -> (int) INTS.get(bytes, at);
+            case 1 -> ArrayViews.getShort(bytes, at) & 0xffff;
+            default -> ArrayViews.getInt(bytes, at);
         };
     }
 

@@ -1,8 +1,6 @@
 package io.ibid.core.value;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.ibid.core.platform.ArrayViews;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -12,8 +10,6 @@ import org.jspecify.annotations.Nullable;
  * no damage can make it read anything twice, so its work is bounded by the input's length.
  */
 final class BinaryReader {
-
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] bytes;
     private int at;
@@ -211,7 +207,7 @@ final class BinaryReader {
         if (limit - at < Long.BYTES) {
             throw BinaryLayout.damaged("a float", at);
         }
-        double value = Double.longBitsToDouble((long) LONGS.get(bytes, at));
+        double value = Double.longBitsToDouble(ArrayViews.getLong(bytes, at));
         at += Long.BYTES;
         return value;
     }

@@ -1,8 +1,6 @@
 package io.ibid.core.value;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.ibid.core.platform.ArrayViews;
 import java.util.Arrays;
 
 /**
@@ -10,9 +8,6 @@ import java.util.Arrays;
  * makes it allocate more than the input is long.
  */
 public final class ByteReader {
-
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final byte[] buffer;
     private final int end;
@@ -95,14 +90,14 @@ public final class ByteReader {
 
     public int fixed32() {
         require(4);
-        int value = (int) INTS.get(buffer, position);
+        int value = ArrayViews.getInt(buffer, position);
         position += 4;
         return value;
     }
 
     public long fixed64() {
         require(8);
-        long value = (long) LONGS.get(buffer, position);
+        long value = ArrayViews.getLong(buffer, position);
         position += 8;
         return value;
     }

@@ -1,8 +1,6 @@
 package io.ibid.core.value;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.ibid.core.platform.ArrayViews;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -12,8 +10,6 @@ import java.util.Arrays;
  */
 public final class ByteWriter {
 
-    private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int VARINT_MAX = 10;
     private static final int DECIMAL_MAX = 20;
 
@@ -58,7 +54,7 @@ public final class ByteWriter {
     /** 4 bytes, big-endian. */
     public ByteWriter fixed32(int value) {
         reserve(4);
-        INTS.set(buffer, size, value);
+        ArrayViews.putInt(buffer, size, value);
         size += 4;
         return this;
     }
@@ -66,7 +62,7 @@ public final class ByteWriter {
     /** 8 bytes, big-endian. */
     public ByteWriter fixed64(long value) {
         reserve(8);
-        LONGS.set(buffer, size, value);
+        ArrayViews.putLong(buffer, size, value);
         size += 8;
         return this;
     }

@@ -1,8 +1,6 @@
 package io.ibid.core.value;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.ibid.core.platform.ArrayViews;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -13,7 +11,6 @@ import java.util.List;
  */
 final class JsonWriter {
 
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long LOW_BITS = 0x0101010101010101L;
     private static final long HIGH_BITS = 0x8080808080808080L;
 
@@ -128,7 +125,7 @@ final class JsonWriter {
         int end = offset + length;
         int at = offset;
         for (; at <= end - 8; at += 8) {
-            long eight = (long) LONGS.get(bytes, at);
+            long eight = ArrayViews.getLongLittleEndian(bytes, at);
             long quote = eight ^ '"' * LOW_BITS;
             long backslash = eight ^ '\\' * LOW_BITS;
             // The high bit of a byte's difference is set when the byte was less; bytes that have it themselves count

@@ -1,8 +1,6 @@
 package io.ibid.core.value;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.ibid.core.platform.ArrayViews;
 
 /**
  * Field names recur in every document, so the decoders share those they met recently: it saves making them, and a thousand decoded
@@ -14,7 +12,6 @@ import java.nio.ByteOrder;
  */
 final class Names {
 
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
     private static final int SLOTS = 2048;
     private static final int LENGTH_MAX = 24;
     private static final Entry[] RECENT = new Entry[SLOTS];
@@ -46,8 +43,8 @@ final class Names {
         if (length > LENGTH_MAX) {
             return Entry.of(Utf8.decode(bytes, offset, length), length, prefix, 0, 0);
         }
-        long last = length <= 8 ? 0 : (long) LONGS.get(bytes, offset + length - 8);
-        long middle = length <= 16 ? 0 : (long) LONGS.get(bytes, offset + 8);
+        long last = length <= 8 ? 0 : ArrayViews.getLong(bytes, offset + length - 8);
+        long middle = length <= 16 ? 0 : ArrayViews.getLong(bytes, offset + 8);
         long mixed = (prefix ^ Long.rotateLeft(last, 31) ^ Long.rotateLeft(middle, 13) ^ length) * 0x9e3779b97f4a7c15L;
         int slot = (int) (mixed >>> 40) & (SLOTS - 1);
         Entry recent = RECENT[slot];
@@ -69,7 +66,7 @@ final class Names {
      */
     static long prefix(byte[] bytes, int offset, int length) {
         if (offset <= bytes.length - 8) {
-            long first = (long) LONGS.get(bytes, offset);
+            long first = ArrayViews.getLong(bytes, offset);
             return length >= 8 ? first : first & ~(-1L >>> (length << 3));
         }
         long first = 0;

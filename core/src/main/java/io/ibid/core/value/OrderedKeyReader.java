@@ -1,8 +1,6 @@
 package io.ibid.core.value;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.ibid.core.platform.ArrayViews;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -13,8 +11,6 @@ import java.util.List;
 final class OrderedKeyReader {
 
     private static final int TUPLE_MAX = 1024;
-
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final ByteReader in;
     private long kindBits;
@@ -149,7 +145,7 @@ final class OrderedKeyReader {
         byte[] buffer = in.buffer();
         int end = start + in.remaining();
         int at = start;
-        while (at <= end - 8 && !hasMark((long) LONGS.get(buffer, at))) {
+        while (at <= end - 8 && !hasMark(ArrayViews.getLong(buffer, at))) {
             at += 8;
         }
         while (at < end && buffer[at] != OrderedKeyWriter.END && buffer[at] != OrderedKeyWriter.ESCAPE) {

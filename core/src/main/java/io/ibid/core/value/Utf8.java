@@ -1,8 +1,6 @@
 package io.ibid.core.value;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.ibid.core.platform.ArrayViews;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -12,7 +10,6 @@ import java.nio.charset.StandardCharsets;
  */
 final class Utf8 {
 
-    private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long HIGH_BITS = 0x8080808080808080L;
     private static final long LOW_BITS = 0x0101010101010101L;
 
@@ -22,7 +19,7 @@ final class Utf8 {
         int end = offset + length;
         int at = offset;
         for (; at <= end - 8; at += 8) {
-            if (((long) LONGS.get(bytes, at) & HIGH_BITS) != 0) {
+            if ((ArrayViews.getLongLittleEndian(bytes, at) & HIGH_BITS) != 0) {
                 return false;
             }
         }
@@ -152,7 +149,7 @@ final class Utf8 {
         long pattern = wanted * LOW_BITS;
         int at = 0;
         for (; at <= bytes.length - 8; at += 8) {
-            long different = (long) LONGS.get(bytes, at) ^ pattern;
+            long different = ArrayViews.getLongLittleEndian(bytes, at) ^ pattern;
             // True exactly when one of its bytes is zero.
             if (((different - LOW_BITS) & ~different & HIGH_BITS) != 0) {
                 return true;

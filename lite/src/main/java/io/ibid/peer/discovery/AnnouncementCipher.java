@@ -2,6 +2,7 @@ package io.ibid.peer.discovery;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ibid.core.platform.Hex;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -9,7 +10,6 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.crypto.AEADBadTagException;
@@ -57,7 +57,7 @@ final class AnnouncementCipher {
     Discovery.Service seal(Announcement announcement) {
         byte[] random = new byte[NAME_BYTES];
         RANDOM.nextBytes(random);
-        String name = HexFormat.of().formatHex(random);
+        String name = Hex.format(random);
         Map<String, String> attributes = new TreeMap<>();
         secrets.forEach((attribute, secret) -> attributes.put(attribute, seal(secret, name, announcement.encode())));
         return new Discovery.Service(name, announcement.port(), attributes);

@@ -29,7 +29,7 @@ public record InterfaceFilter(@Nullable Set<String> names) {
         return new InterfaceFilter(Arrays.stream(text.split(","))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty() && !name.equals("none"))
-                .collect(Collectors.toUnmodifiableSet()));
+                .collect(Collectors.toSet()));
     }
 
     public boolean allows(String name, boolean isLoopback) {

@@ -1,5 +1,6 @@
 package io.ibid.peer.disk;
 
+import io.ibid.core.platform.AboveApi26;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ public final class DurableFile {
             return;
         }
         Files.createFile(file);
-        if (Files.getFileStore(file).supportsFileAttributeView(AclFileAttributeView.class)) {
+        if (hasAccessControlLists(file)) {
             AclFileAttributeView acl = Files.getFileAttributeView(file, AclFileAttributeView.class);
             acl.setAcl(List.of(AclEntry.newBuilder()
                     .setType(AclEntryType.ALLOW)
@@ -70,6 +71,11 @@ public final class DurableFile {
                     .setPermissions(AclEntryPermission.values())
                     .build()));
         }
+    }
+
+    @AboveApi26("Android refuses getFileStore, but has POSIX permissions")
+    private static boolean hasAccessControlLists(Path file) throws IOException {
+        return Files.getFileStore(file).supportsFileAttributeView(AclFileAttributeView.class);
     }
 
     /** Makes a file that must not be there yet, and its name durable. */

@@ -167,7 +167,7 @@ public final class LogRouter implements Logs.Sink {
     public synchronized void close(Path folder) {
         LogFiles closed = files.remove(folder);
         if (closed != null) {
-            current = files.isEmpty() ? null : files.lastEntry().getValue();
+            current = files.isEmpty() ? null : List.copyOf(files.values()).getLast();
             closed.close();
         }
     }

@@ -13,6 +13,8 @@ public interface Platform {
         return RuntimePlatform.INSTANCE;
     }
 
+    TlsProvider tls();
+
     boolean hasVirtualThreads();
 
     /** Returns an unstarted I/O thread, for a task that is joined or interrupted. */

@@ -41,6 +41,11 @@ final class RuntimePlatform implements Platform {
     }
 
     @Override
+    public TlsProvider tls() {
+        return TlsProvider.ofRuntime();
+    }
+
+    @Override
     public boolean hasVirtualThreads() {
         return virtualThreads != null;
     }

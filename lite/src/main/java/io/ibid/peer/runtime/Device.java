@@ -5,6 +5,7 @@ import static io.ibid.peer.threshold.SdkThreshold.DEVICE_NAME_BYTES;
 import io.ibid.core.env.Logs;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.peer.Release;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -59,7 +60,7 @@ public final class Device {
                     Files.exists(hostnameFile) ? Files.readString(hostnameFile).strip() : "";
             if (name.isEmpty()) {
                 Process uname = new ProcessBuilder("uname", "-n")
-                        .redirectError(ProcessBuilder.Redirect.DISCARD)
+                        .redirectError(new File("/dev/null"))
                         .start();
                 try (InputStream out = uname.getInputStream()) {
                     name = new String(out.readAllBytes(), StandardCharsets.UTF_8)

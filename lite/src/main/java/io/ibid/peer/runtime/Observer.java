@@ -113,7 +113,7 @@ public final class Observer implements AutoCloseable {
             return;
         }
         LiveResult kept = query.begin();
-        if (kept != null && lastKept.refersTo(kept)) {
+        if (kept != null && lastKept.get() == kept) {
             // The previous delivery fetched this result while the loop was announcing it.
             next.run();
             return;

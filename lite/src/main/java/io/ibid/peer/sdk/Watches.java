@@ -3,6 +3,7 @@ package io.ibid.peer.sdk;
 import static io.ibid.peer.threshold.SdkThreshold.IDLE_THREAD_MS;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.platform.AboveApi26;
 import io.ibid.peer.platform.Threads;
 import java.util.Objects;
 import java.util.Set;
@@ -66,35 +67,42 @@ public final class Watches implements AutoCloseable {
 
     /** The states as a reactive stream; each subscriber is given the newest one when it has asked for one and it is new to him. */
     public <T> Flow.Publisher<T> publisher(long everyMs, Supplier<? extends T> state) {
-        return subscriber -> {
-            Objects.requireNonNull(subscriber, "subscriber");
-            AtomicLong wanted = new AtomicLong();
-            Watch<T> watch = new Watch<>(
-                    state,
-                    next -> {
-                        wanted.updateAndGet(count -> count == Long.MAX_VALUE ? count : count - 1);
-                        subscriber.onNext(next);
-                    },
-                    () -> wanted.get() > 0);
-            watch.ended = subscriber::onComplete;
-            subscriber.onSubscribe(new Flow.Subscription() {
-                @Override
-                public void request(long count) {
-                    if (count <= 0) {
-                        watch.cancel();
-                        subscriber.onError(new IllegalArgumentException("requested " + count + " elements"));
-                    } else {
-                        wanted.updateAndGet(before -> before + count < 0 ? Long.MAX_VALUE : before + count);
-                    }
-                }
+        return new Publishers().of(everyMs, state);
+    }
 
-                @Override
-                public void cancel() {
-                    watch.cancel();
-                }
-            });
-            start(everyMs, watch);
-        };
+    @AboveApi26("Only an app that asks for a Flow.Publisher loads it")
+    private final class Publishers {
+        <T> Flow.Publisher<T> of(long everyMs, Supplier<? extends T> state) {
+            return subscriber -> {
+                Objects.requireNonNull(subscriber, "subscriber");
+                AtomicLong wanted = new AtomicLong();
+                Watch<T> watch = new Watch<>(
+                        state,
+                        next -> {
+                            wanted.updateAndGet(count -> count == Long.MAX_VALUE ? count : count - 1);
+                            subscriber.onNext(next);
+                        },
+                        () -> wanted.get() > 0);
+                watch.ended = subscriber::onComplete;
+                subscriber.onSubscribe(new Flow.Subscription() {
+                    @Override
+                    public void request(long count) {
+                        if (count <= 0) {
+                            watch.cancel();
+                            subscriber.onError(new IllegalArgumentException("requested " + count + " elements"));
+                        } else {
+                            wanted.updateAndGet(before -> before + count < 0 ? Long.MAX_VALUE : before + count);
+                        }
+                    }
+
+                    @Override
+                    public void cancel() {
+                        watch.cancel();
+                    }
+                });
+                start(everyMs, watch);
+            };
+        }
     }
 
     /** Ends all of them; streams complete. */

@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.FreeSpace;
+import io.ibid.peer.platform.Threads;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,8 +46,8 @@ final class Eraser implements AutoCloseable {
     private final Path directory;
     private final RocksDB database;
     private final Runnable checkpoint;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name("ibid-erase").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, Threads.daemons("ibid-erase"), new ThreadPoolExecutor.DiscardPolicy());
     private final CompactRangeOptions compaction = new CompactRangeOptions()
             .setExclusiveManualCompaction(false)
             .setBottommostLevelCompaction(BottommostLevelCompaction.kForce);

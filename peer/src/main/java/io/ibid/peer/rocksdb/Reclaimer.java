@@ -3,6 +3,7 @@ package io.ibid.peer.rocksdb;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.peer.platform.Threads;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -36,8 +37,8 @@ final class Reclaimer implements AutoCloseable {
     private final long tableFileBytes;
     private final LongSupplier journalBytes;
     private final Runnable checkpoint;
-    private final ScheduledThreadPoolExecutor thread = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name("ibid-reclaim").daemon().factory(), new ThreadPoolExecutor.DiscardPolicy());
+    private final ScheduledThreadPoolExecutor thread =
+            new ScheduledThreadPoolExecutor(1, Threads.daemons("ibid-reclaim"), new ThreadPoolExecutor.DiscardPolicy());
     private final FlushOptions inBackground =
             new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
     private final CompactRangeOptions compaction = new CompactRangeOptions()

@@ -1,12 +1,12 @@
 package io.ibid.core.database.requests;
 
+import io.ibid.core.platform.Hex;
 import io.ibid.core.query.Statement;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Instant;
-import java.util.HexFormat;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -63,6 +63,6 @@ public final class StatementUsage {
         MessageDigest hash = Sha256.digest();
         hash.update(statement.options().toString().getBytes(StandardCharsets.UTF_8));
         hash.update(statement.text().getBytes(StandardCharsets.UTF_8));
-        return HexFormat.of().formatHex(hash.digest(), 0, 16);
+        return Hex.format(hash.digest(), 0, 16);
     }
 }

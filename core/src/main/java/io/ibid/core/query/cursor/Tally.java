@@ -30,14 +30,14 @@ final class Tally {
 
     /** Nobody else writes, so nothing has to be waited for. */
     private void add(int number, long more) {
-        numbers.setOpaque(number, numbers.getPlain(number) + more);
+        numbers.lazySet(number, numbers.get(number) + more);
     }
 
     long rows() {
-        return numbers.getOpaque(ROWS);
+        return numbers.get(ROWS);
     }
 
     OperatorStats stats(long in, long out) {
-        return new OperatorStats(in, out, numbers.getOpaque(COMPUTING_NS), numbers.getOpaque(STORE_NS));
+        return new OperatorStats(in, out, numbers.get(COMPUTING_NS), numbers.get(STORE_NS));
     }
 }

@@ -17,7 +17,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SequencedMap;
 
 /**
  * Turns bound expressions into closures. An expression over constants alone is computed here, once; what it warns about becomes a
@@ -26,7 +25,7 @@ import java.util.SequencedMap;
 public final class Compiler {
     private final String text;
     private final Warnings warnings;
-    private final SequencedMap<String, Integer> parameterPlaces = new LinkedHashMap<>();
+    private final LinkedHashMap<String, Integer> parameterPlaces = new LinkedHashMap<>();
     private final Map<String, Integer> parameterSlots = new LinkedHashMap<>();
     private final Scope constants;
     private final OperatorCompiler operators;
@@ -58,7 +57,7 @@ public final class Compiler {
     }
 
     /** The parameters by name, in the order of their slots, each with its first place in the text. */
-    public SequencedMap<String, Integer> parameters() {
+    public LinkedHashMap<String, Integer> parameters() {
         return parameterPlaces;
     }
 

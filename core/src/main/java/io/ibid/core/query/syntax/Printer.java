@@ -1,8 +1,8 @@
 package io.ibid.core.query.syntax;
 
 import io.ibid.core.value.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,7 +53,7 @@ public final class Printer {
      *
      * @param variablePrefix no alias begins with it
      */
-    public record Canonical(SequencedMap<String, String> parameters, String variablePrefix) {
+    public record Canonical(LinkedHashMap<String, String> parameters, String variablePrefix) {
         String parameter(String name) {
             return parameters.computeIfAbsent(name, unused -> "p" + (parameters.size() + 1));
         }

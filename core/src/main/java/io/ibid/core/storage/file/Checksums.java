@@ -1,7 +1,7 @@
 package io.ibid.core.storage.file;
 
+import io.ibid.core.platform.Crc32c;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /** The cipher of a store without a key. Its tag is the block's CRC-32C, mixed with the file's name and the position. */
 final class Checksums implements StoreCipher {
@@ -17,7 +17,7 @@ final class Checksums implements StoreCipher {
     }
 
     private static int crc(byte[] bytes, int offset, int length) {
-        CRC32C crc = new CRC32C();
+        Crc32c crc = new Crc32c();
         crc.update(bytes, offset, length);
         return (int) crc.getValue();
     }

@@ -1,9 +1,7 @@
 package io.ibid.core.storage.journal;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
-import java.util.zip.CRC32C;
+import io.ibid.core.platform.ArrayViews;
+import io.ibid.core.platform.Crc32c;
 
 /**
  * The unit of a journal's files: what a disk writes whole or not at all.
@@ -21,23 +19,20 @@ final class Block {
     static final int HEADER_BYTES = 16;
     static final int CONTENT_BYTES = BYTES - HEADER_BYTES;
 
-    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.BIG_ENDIAN);
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-
     private Block() {}
 
     /** Writes the header of the block at {@code at}, whose content is complete. */
-    static void seal(byte[] blocks, int at, long number, long firstUncertain, CRC32C crc) {
-        INT.set(blocks, at + 4, Math.toIntExact(number - firstUncertain));
-        LONG.set(blocks, at + 8, number);
-        INT.set(blocks, at, checksum(blocks, at, crc));
+    static void seal(byte[] blocks, int at, long number, long firstUncertain, Crc32c crc) {
+        ArrayViews.putInt(blocks, at + 4, Math.toIntExact(number - firstUncertain));
+        ArrayViews.putLong(blocks, at + 8, number);
+        ArrayViews.putInt(blocks, at, checksum(blocks, at, crc));
     }
 
-    static boolean isWhole(byte[] blocks, int at, CRC32C crc) {
-        return (int) INT.get(blocks, at) == checksum(blocks, at, crc);
+    static boolean isWhole(byte[] blocks, int at, Crc32c crc) {
+        return ArrayViews.getInt(blocks, at) == checksum(blocks, at, crc);
     }
 
-    private static int checksum(byte[] blocks, int at, CRC32C crc) {
+    private static int checksum(byte[] blocks, int at, Crc32c crc) {
         crc.reset();
         crc.update(blocks, at + 4, BYTES - 4);
         return (int) crc.getValue();
@@ -53,12 +48,12 @@ final class Block {
     }
 
     static long number(byte[] blocks, int at) {
-        return (long) LONG.get(blocks, at + 8);
+        return ArrayViews.getLong(blocks, at + 8);
     }
 
     /** The first block that was not certain to be on disk when this one was written: all before it were. */
     static long firstUncertain(byte[] blocks, int at) {
-        return number(blocks, at) - (int) INT.get(blocks, at + 4);
+        return number(blocks, at) - ArrayViews.getInt(blocks, at + 4);
     }
 
     /** The first position at or behind this one where a block begins. */

@@ -1,9 +1,9 @@
 package io.ibid.core.storage.journal;
 
+import io.ibid.core.platform.Crc32c;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
-import java.util.zip.CRC32C;
 
 /** Lays entries out in blocks and writes these in large pieces. For whoever writes. */
 final class Framing {
@@ -11,7 +11,7 @@ final class Framing {
     private static final int PIECE_BYTES = 64 << 10;
 
     private final byte[] piece = new byte[PIECE_BYTES + Segment.PAGE_BYTES];
-    private final CRC32C crc = new CRC32C();
+    private final Crc32c crc = new Crc32c();
     /** Where in the piece the block begins that is being filled. */
     private int block;
     /** How much of its content there is. */

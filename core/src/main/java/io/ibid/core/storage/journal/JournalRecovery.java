@@ -1,6 +1,7 @@
 package io.ibid.core.storage.journal;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Crc32c;
 import io.ibid.core.storage.file.Damage;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.OpenFile;
@@ -11,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * What an earlier process has left in the files of a journal.
@@ -76,7 +76,7 @@ final class JournalRecovery {
     /** Returns the length of the file. */
     private long read(String file, OpenFile handle) throws IOException {
         byte[] piece = new byte[PIECE_BYTES];
-        CRC32C crc = new CRC32C();
+        Crc32c crc = new Crc32c();
         Run run = new Run(file, 0, 0, 0);
         int length = piece.length;
         long start = 0;

@@ -1,10 +1,10 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.env.Randomness;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import java.util.HexFormat;
 
 /** Ids that nobody else has. Stateless. */
 public final class GeneratedId {
@@ -23,7 +23,7 @@ public final class GeneratedId {
         randomness.fill(bytes);
         bytes[6] = (byte) ((bytes[6] & 0x0f) | 0x40);
         bytes[8] = (byte) ((bytes[8] & 0x3f) | 0x80);
-        String hex = HexFormat.of().formatHex(bytes);
+        String hex = Hex.format(bytes);
         String text = hex.substring(0, 8)
                 + '-'
                 + hex.substring(8, 12)

@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -41,7 +40,7 @@ final class Retainer {
 
     private long addedAtSavepoint;
 
-    private final SequencedSet<GivenUp> givenUp = new LinkedHashSet<>();
+    private final LinkedHashSet<GivenUp> givenUp = new LinkedHashSet<>();
     private int givenUpAtSavepoint;
 
     private record GivenUp(DocumentKey key, int user) {}
@@ -61,8 +60,8 @@ final class Retainer {
 
     void rollback() {
         added = addedAtSavepoint;
-        while (givenUp.size() > givenUpAtSavepoint) {
-            givenUp.removeLast();
+        if (givenUp.size() > givenUpAtSavepoint) {
+            givenUp.stream().skip(givenUpAtSavepoint).toList().forEach(givenUp::remove);
         }
     }
 

@@ -2,8 +2,8 @@ package io.ibid.core.store.record;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.value.MalformedException;
-import java.util.HexFormat;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -19,9 +19,7 @@ public final class Corruption {
 
     /** A key for people: the table's letter, then hexadecimal. */
     public static String name(byte[] key) {
-        return key.length == 0
-                ? "(empty key)"
-                : (char) key[0] + " " + HexFormat.of().formatHex(key, 1, key.length);
+        return key.length == 0 ? "(empty key)" : (char) key[0] + " " + Hex.format(key, 1, key.length);
     }
 
     public static void check(boolean holds, byte[] key, String problem) {

@@ -1,7 +1,7 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.platform.Hex;
 import java.nio.ByteBuffer;
-import java.util.HexFormat;
 
 /**
  * Names one store: 16 random bytes, made when the database is created, and made anew when a copy or a restored backup was found.
@@ -35,6 +35,6 @@ public record StoreId(long high, long low) implements Comparable<StoreId> {
     /** 32 hexadecimal digits. */
     @Override
     public String toString() {
-        return HexFormat.of().formatHex(bytes());
+        return Hex.format(bytes());
     }
 }

@@ -9,7 +9,6 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.sync.status.Rejection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +22,7 @@ public final class RecentRejections {
     private final Clock clock;
 
     /** By the peer's key, or by its host if the key is unknown; oldest first. */
-    private final SequencedMap<String, Entry> entries = new LinkedHashMap<>();
+    private final LinkedHashMap<String, Entry> entries = new LinkedHashMap<>();
 
     private Predicate<PeerKey> mesh = peer -> false;
 

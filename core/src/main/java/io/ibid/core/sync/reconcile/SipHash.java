@@ -1,15 +1,12 @@
 package io.ibid.core.sync.reconcile;
 
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
+import io.ibid.core.platform.ArrayViews;
 
 /**
  * SipHash-2-4 with a result of 128 bits (Aumasson and Bernstein, "SipHash: a fast short-input PRF", 2012). Collisions cannot be found without
  * the key, and short inputs take a tenth of the time of a cryptographic digest. Not thread-safe.
  */
 final class SipHash {
-    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
 
     private final long k0;
     private final long k1;
@@ -22,8 +19,8 @@ final class SipHash {
 
     /** @param key 16 bytes */
     SipHash(byte[] key) {
-        k0 = (long) LONG.get(key, 0);
-        k1 = (long) LONG.get(key, Long.BYTES);
+        k0 = ArrayViews.getLongLittleEndian(key, 0);
+        k1 = ArrayViews.getLongLittleEndian(key, Long.BYTES);
     }
 
     /** The first eight bytes of the last result, as a little-endian number. */
@@ -43,7 +40,7 @@ final class SipHash {
         v3 = k1 ^ 0x7465646279746573L;
         int at = 0;
         for (; at + Long.BYTES <= input.length; at += Long.BYTES) {
-            compress((long) LONG.get(input, at));
+            compress(ArrayViews.getLongLittleEndian(input, at));
         }
         long last = (long) input.length << 56;
         for (int i = input.length - 1; i >= at; i--) {

@@ -8,6 +8,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.SyncThreshold;
+import java.util.Collection;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.SortedSet;
@@ -120,7 +121,9 @@ public record BacklogEstimate(long documents, long bytes) {
             return counted;
         }
         long documents = 0;
-        for (String collection : position.collections() == null ? userCollections(snapshot) : position.collections()) {
+        Collection<String> collections =
+                position.collections() == null ? userCollections(snapshot) : position.collections();
+        for (String collection : collections) {
             documents += snapshot.source(ReadSettings.SHOWN).count(collection);
         }
         return documents <= sample.scanned

@@ -4,7 +4,6 @@ import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -27,10 +26,10 @@ final class SendQueue {
     /** The remote peer may hold an outdated copy: the document has left a subscription, or needs a repair. Sent even if not selected. */
     record Stale(DocumentKey key) implements Item {}
 
-    private final SequencedMap<DocumentKey, Item> needed = new LinkedHashMap<>();
-    private final SequencedMap<DocumentKey, Item> retries = new LinkedHashMap<>();
-    private final SequencedMap<DocumentKey, Item> evicted = new LinkedHashMap<>();
-    private final SequencedMap<DocumentKey, Item> stale = new LinkedHashMap<>();
+    private final LinkedHashMap<DocumentKey, Item> needed = new LinkedHashMap<>();
+    private final LinkedHashMap<DocumentKey, Item> retries = new LinkedHashMap<>();
+    private final LinkedHashMap<DocumentKey, Item> evicted = new LinkedHashMap<>();
+    private final LinkedHashMap<DocumentKey, Item> stale = new LinkedHashMap<>();
 
     /** The documents that have entered the lane's subscriptions since the last CUT. */
     private final TreeSet<DocumentKey> arrivals = new TreeSet<>();
@@ -39,7 +38,7 @@ final class SendQueue {
     private final TreeMap<DocumentKey, Long> sent = new TreeMap<>();
 
     void add(Item item) {
-        SequencedMap<DocumentKey, Item> items = switch (item) {
+        LinkedHashMap<DocumentKey, Item> items = switch (item) {
             case Needed kind -> needed;
             case Retry kind -> retries;
             case Evicted kind -> evicted;

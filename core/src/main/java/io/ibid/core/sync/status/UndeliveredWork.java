@@ -1,5 +1,6 @@
 package io.ibid.core.sync.status;
 
+import io.ibid.core.platform.Hex;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.UndeliveredSource;
 import io.ibid.core.store.image.RetainedDocuments.Size;
@@ -8,7 +9,6 @@ import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.SortedMap;
@@ -60,9 +60,7 @@ public final class UndeliveredWork implements UndeliveredSource {
         for (int i = 0; i < names.size(); i++) {
             all.put(names.name(i), names.value(i));
         }
-        return all.put(
-                        "_id",
-                        Value.of(HexFormat.of().formatHex(Sha256.digest().digest(Cbor.encode(names)), 0, ID_BYTES)))
+        return all.put("_id", Value.of(Hex.format(Sha256.digest().digest(Cbor.encode(names)), 0, ID_BYTES)))
                 .put("kind", Value.of(work.kind().name().toLowerCase(Locale.ROOT)))
                 .put("state", Value.of(work.isHidden() ? "hidden" : "visible"))
                 .put("reason", Value.of(work.reason()))

@@ -4,11 +4,10 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import java.util.LinkedHashMap;
-import java.util.SequencedMap;
 
 /** Caches the compiled queries of remote subscriptions, since most devices of an application subscribe to the same ones. Loop only. */
 public final class QueryCache {
-    private final SequencedMap<QueryKey, SubscriptionQuery> byKey = new LinkedHashMap<>();
+    private final LinkedHashMap<QueryKey, SubscriptionQuery> byKey = new LinkedHashMap<>();
 
     /** Throws an {@link io.ibid.core.error.IbidException} if the text is not a valid subscription query. */
     public SubscriptionQuery get(String text, Value.Struct arguments) {

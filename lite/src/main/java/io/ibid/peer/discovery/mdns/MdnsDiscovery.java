@@ -97,7 +97,9 @@ public final class MdnsDiscovery implements Discovery {
                 wakeMs = Math.min(wakeMs, endpoint.sendDue());
             }
             networks = endpoints.values().stream().map(MdnsEndpoint::status).toList();
-            selector.select(key -> ((Runnable) key.attachment()).run(), Math.max(1, wakeMs - monotonicMs()));
+            selector.select(Math.max(1, wakeMs - monotonicMs()));
+            selector.selectedKeys().forEach(key -> ((Runnable) key.attachment()).run());
+            selector.selectedKeys().clear();
         }
     }
 

@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +20,7 @@ final class MdnsProtocol {
     private boolean hearsItself;
 
     /** @param onAnnounced gets the announcements and goodbyes of other services */
-    MdnsProtocol(
-            ServiceRecords records, long nowMs, RandomGenerator random, Consumer<MdnsMessage.TextRecord> onAnnounced) {
+    MdnsProtocol(ServiceRecords records, long nowMs, Random random, Consumer<MdnsMessage.TextRecord> onAnnounced) {
         this.records = records;
         this.onAnnounced = onAnnounced;
         this.schedule = new MdnsSchedule(nowMs, random, cache::firstOverdueAtMs);

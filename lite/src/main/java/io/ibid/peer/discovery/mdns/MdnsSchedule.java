@@ -2,8 +2,8 @@ package io.ibid.peer.discovery.mdns;
 
 import static io.ibid.peer.threshold.DiscoveryThreshold.MDNS_QUERY_INTERVAL_MS;
 
+import java.util.Random;
 import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 
 /**
  * When to send on one interface. Times are monotonic. Not thread-safe.
@@ -27,7 +27,7 @@ final class MdnsSchedule {
     private static final long UNICAST_INTERVAL_MS = 50;
     private static final long NEVER = Long.MAX_VALUE;
 
-    private final RandomGenerator random;
+    private final Random random;
     private final LongSupplier firstOverdueAtMs;
     private long lastQueryMs;
     /** 0 before the first query. */
@@ -41,7 +41,7 @@ final class MdnsSchedule {
     private long mayAnnounceAtMs;
     private long mayUnicastAtMs;
 
-    MdnsSchedule(long nowMs, RandomGenerator random, LongSupplier firstOverdueAtMs) {
+    MdnsSchedule(long nowMs, Random random, LongSupplier firstOverdueAtMs) {
         this.firstOverdueAtMs = firstOverdueAtMs;
         this.random = random;
         this.lastQueryMs = nowMs;

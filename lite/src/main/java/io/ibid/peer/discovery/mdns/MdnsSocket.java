@@ -8,6 +8,7 @@ import java.net.Inet4Address;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.SocketOption;
 import java.net.StandardProtocolFamily;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
@@ -95,9 +96,7 @@ final class MdnsSocket {
         DatagramChannel opened = DatagramChannel.open(family.protocol);
         try {
             opened.setOption(StandardSocketOptions.SO_REUSEADDR, true);
-            if (opened.supportedOptions().contains(StandardSocketOptions.SO_REUSEPORT)) {
-                opened.setOption(StandardSocketOptions.SO_REUSEPORT, true);
-            }
+            reusePort(opened);
             opened.bind(new InetSocketAddress(PORT))
                     .setOption(StandardSocketOptions.IP_MULTICAST_IF, local.device())
                     .setOption(StandardSocketOptions.IP_MULTICAST_TTL, HOP_LIMIT)
@@ -108,6 +107,16 @@ final class MdnsSocket {
         } catch (IOException | RuntimeException e) {
             opened.close();
             throw e;
+        }
+    }
+
+    /** Finds the option by its name, because Android has the constant only from API 33 on. */
+    @SuppressWarnings("unchecked")
+    private static void reusePort(DatagramChannel channel) throws IOException {
+        for (SocketOption<?> option : channel.supportedOptions()) {
+            if (option.name().equals("SO_REUSEPORT")) {
+                channel.setOption((SocketOption<Boolean>) option, true);
+            }
         }
     }
 

@@ -4,9 +4,9 @@ import io.ibid.core.attachment.Content;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.peer.platform.Cleanup;
 import java.io.IOException;
 import java.io.InputStream;
-import java.lang.ref.Cleaner;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -14,11 +14,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * more is closed by and by. Any thread.
  */
 public final class HeldContent implements AutoCloseable {
-    private static final Cleaner CLEANER = Cleaner.create();
-
     private final Content content;
     private final AttachmentStore store;
-    private final Cleaner.Cleanable pin;
+    private final Cleanup pin;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** A withdrawal releases the pin itself. */
@@ -29,7 +27,7 @@ public final class HeldContent implements AutoCloseable {
         this.store = store;
         AttachmentId id = content.id();
         AtomicBoolean isWithdrawn = withdrawn;
-        this.pin = CLEANER.register(this, () -> {
+        this.pin = Cleanup.register(this, () -> {
             if (!isWithdrawn.get()) {
                 store.unpin(id);
             }

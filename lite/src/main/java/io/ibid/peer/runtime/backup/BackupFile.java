@@ -8,6 +8,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.value.Sha256;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -19,7 +20,6 @@ import java.io.RandomAccessFile;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -90,7 +90,7 @@ public final class BackupFile implements Closeable {
             file.readFully(block, 0, count);
             digest.update(block, 0, count);
         }
-        String checksum = HexFormat.of().formatHex(digest.digest());
+        String checksum = Hex.format(digest.digest());
         if (!tail.endsWith(checksum)) {
             throw damaged("its content does not match its checksum");
         }

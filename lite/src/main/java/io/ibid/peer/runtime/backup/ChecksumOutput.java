@@ -3,11 +3,11 @@ package io.ibid.peer.runtime.backup;
 import static io.ibid.peer.runtime.backup.BackupFormat.CHECKSUM_DIGITS;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
+import io.ibid.core.platform.Hex;
 import io.ibid.core.value.Sha256;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.security.MessageDigest;
-import java.util.HexFormat;
 
 /** Buffers a stream whose last bytes are a placeholder, and replaces those with the SHA-256 of all bytes before them. One thread. */
 final class ChecksumOutput extends OutputStream {
@@ -53,7 +53,7 @@ final class ChecksumOutput extends OutputStream {
     /** Ends the stream with its checksum. */
     void finish() throws IOException {
         drain();
-        out.write(HexFormat.of().formatHex(digest.digest()).getBytes(US_ASCII));
+        out.write(Hex.format(digest.digest()).getBytes(US_ASCII));
         out.flush();
     }
 }

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.value.Sha256;
 import io.ibid.peer.disk.DurableFile;
@@ -15,7 +16,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Arrays;
-import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -160,6 +160,6 @@ final class FolderResidence implements Residence {
     /** The id itself is nobody's business. */
     private static String fingerprint(String id) {
         byte[] hash = Sha256.digest().digest(("ibid machine " + id).getBytes(StandardCharsets.UTF_8));
-        return HexFormat.of().formatHex(Arrays.copyOf(hash, 8));
+        return Hex.format(Arrays.copyOf(hash, 8));
     }
 }

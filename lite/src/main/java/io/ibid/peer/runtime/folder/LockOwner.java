@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.folder;
 
+import io.ibid.peer.platform.Processes;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -25,8 +26,8 @@ record LockOwner(long pid, String signature) {
     private static final Pattern TEXT = Pattern.compile("([0-9]{1,18})\\s*(.*)", Pattern.DOTALL);
 
     static LockOwner thisProcess(Path file) throws IOException {
-        ProcessHandle process = ProcessHandle.current();
-        return new LockOwner(process.pid(), signature(process, file));
+        long pid = Processes.currentId();
+        return new LockOwner(pid, signature(pid, file));
     }
 
     /** Null when the file names nobody. */
@@ -65,8 +66,7 @@ record LockOwner(long pid, String signature) {
             }
             return false;
         } catch (IOException | DirectoryIteratorException notLinuxOrNotOurs) {
-            ProcessHandle process = ProcessHandle.of(pid).orElse(null);
-            return process != null && !signature.isEmpty() && signature.equals(signature(process, file));
+            return !signature.isEmpty() && signature.equals(signature(pid, file));
         }
     }
 
@@ -78,17 +78,18 @@ record LockOwner(long pid, String signature) {
         }
     }
 
-    private static String signature(ProcessHandle process, Path file) throws IOException {
-        ProcessHandle.Info info = process.info();
+    private static String signature(long pid, Path file) throws IOException {
         Object fileKey = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-        // A zombie has no command. Windows has no file keys, and never drops the lock of a living process.
-        return info.command().isEmpty() || info.startInstant().isEmpty() || fileKey == null
+        // Windows has no file keys, and never drops the lock of a living process.
+        return fileKey == null
                 ? ""
-                : info.startInstant().get().toEpochMilli() + " " + fileKey;
+                : Processes.startOf(pid)
+                        .map(start -> start.toEpochMilli() + " " + fileKey)
+                        .orElse("");
     }
 
     private boolean isThisProcess() {
-        return pid == ProcessHandle.current().pid();
+        return pid == Processes.currentId();
     }
 
     @Override

@@ -71,7 +71,7 @@ final class BundleContents {
                 .put("database_id", Value.of(options.databaseId()))
                 .put("is_server", Value.of(options.server()))
                 .put("has_shared_key", Value.of(options.sharedKey() != null))
-                .put("java_version", Value.of(Runtime.version().toString()))
+                .put("java_version", Value.of(System.getProperty("java.runtime.version", "unknown")))
                 .put("max_heap_bytes", Value.of(Runtime.getRuntime().maxMemory()))
                 .put("system_parameters", parameters.build())
                 .build();

@@ -3,11 +3,10 @@ package io.ibid.peer.transport.link;
 import static io.ibid.core.threshold.TransportThreshold.REMEMBERED_REJECTIONS;
 
 import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 
 /** Remembers which clients were rejected for which cause, so that a client that keeps retrying causes one warning. Thread-safe. */
 public final class Rejections {
-    private final SequencedSet<Rejection> known = new LinkedHashSet<>();
+    private final LinkedHashSet<Rejection> known = new LinkedHashSet<>();
 
     /** Hash codes only, since clients choose the length of the strings. A collision costs one warning. */
     private record Rejection(int client, int cause) {}

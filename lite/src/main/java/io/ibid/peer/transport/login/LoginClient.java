@@ -7,6 +7,7 @@ import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Hex;
 import io.ibid.core.threshold.LoginThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
@@ -28,7 +29,6 @@ import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -157,7 +157,7 @@ public final class LoginClient {
     /** Identifies a provider and a token without revealing the token. */
     String hash(String provider, String token) {
         byte[] salted = (peerKey + '\n' + provider + '\n' + token).getBytes(StandardCharsets.UTF_8);
-        return HexFormat.of().formatHex(Sha256.digest().digest(salted));
+        return Hex.format(Sha256.digest().digest(salted));
     }
 
     private static @Nullable String clientInfo(Value body) {

@@ -5,6 +5,7 @@ import static io.ibid.core.threshold.TransportThreshold.TLS_HANDSHAKE_MS;
 import io.ibid.core.env.ConnectionFailure.Kind;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Platform;
+import io.ibid.peer.platform.TlsProvider;
 import io.ibid.peer.transport.stream.ConnectionException;
 import io.ibid.peer.transport.stream.InflowMeter;
 import io.ibid.peer.transport.stream.NetworkErrors;
@@ -86,6 +87,7 @@ public final class Tls {
         private final Identity identity;
         private final @Nullable PeerCredential credential;
         private final InflowMeter meter = new InflowMeter();
+        private final TlsProvider provider = Platform.current().tls();
         private final SSLContext context;
         private boolean isLoginNegotiated;
 
@@ -100,7 +102,7 @@ public final class Tls {
             this.credential =
                     group != null && identity.mode() != Identity.Mode.CERTIFIED ? null : identity.credential();
             try {
-                this.context = SSLContext.getInstance("TLS");
+                this.context = provider.newContext();
                 context.init(
                         new KeyManager[] {new HandshakeKey(device.getPrivate(), this::ownCertificate)},
                         new TrustManager[] {new PeerTrust(this::verify)},
@@ -133,13 +135,13 @@ public final class Tls {
             SSLParameters parameters = socket.getSSLParameters();
             parameters.setProtocols(VERSIONS);
             parameters.setNeedClientAuth(!isDialler);
-            if (isLoginNegotiated) {
-                parameters.setApplicationProtocols(new String[] {BY_LOGIN});
-            } else if (isDialler && credential != null) {
-                parameters.setApplicationProtocols(
-                        group == null ? new String[] {BY_LOGIN} : new String[] {BY_SHARED_KEY, BY_LOGIN});
-            }
             socket.setSSLParameters(parameters);
+            if (isLoginNegotiated) {
+                provider.offer(socket, BY_LOGIN);
+            } else if (isDialler && credential != null) {
+                provider.offer(
+                        socket, group == null ? new String[] {BY_LOGIN} : new String[] {BY_SHARED_KEY, BY_LOGIN});
+            }
             socket.startHandshake();
             return socket;
         }

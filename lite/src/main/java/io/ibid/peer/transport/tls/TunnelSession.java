@@ -5,6 +5,8 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.route.TunnelSecurity;
+import io.ibid.peer.platform.Platform;
+import io.ibid.peer.platform.TlsProvider;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
@@ -48,6 +50,7 @@ final class TunnelSession implements TunnelSecurity.Session {
 
     private final List<Trust> trusts;
     private final @Nullable PeerKey responder;
+    private final TlsProvider provider = Platform.current().tls();
     private final SSLEngine engine;
     /** The beginning of a TLS record. */
     private byte[] unread = new byte[0];
@@ -63,7 +66,7 @@ final class TunnelSession implements TunnelSecurity.Session {
         this.trusts = trusts;
         this.responder = responder;
         try {
-            SSLContext context = SSLContext.getInstance("TLS");
+            SSLContext context = provider.newContext();
             context.init(
                     new KeyManager[] {new HandshakeKey(key, this::ownCertificate)},
                     new TrustManager[] {new PeerTrust(this::verify)},
@@ -82,8 +85,8 @@ final class TunnelSession implements TunnelSecurity.Session {
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setProtocols(new String[] {"TLSv1.3"});
         parameters.setNeedClientAuth(true);
-        parameters.setApplicationProtocols(offered.stream().map(Trust::protocol).toArray(String[]::new));
         engine.setSSLParameters(parameters);
+        provider.offer(engine, offered.stream().map(Trust::protocol).toArray(String[]::new));
         engine.beginHandshake();
     }
 
@@ -109,7 +112,7 @@ final class TunnelSession implements TunnelSecurity.Session {
 
     /** Runs before the last flight of the handshake leaves, so that a relay cannot splice this tunnel into a link. */
     private void requireProtocol() throws SSLException {
-        if (chosen == null || !chosen.protocol().equals(engine.getApplicationProtocol())) {
+        if (chosen == null || !chosen.protocol().equals(provider.negotiated(engine))) {
             throw new SSLException(NO_TUNNEL);
         }
     }

@@ -1,0 +1,35 @@
+package io.ibid.core.platform;
+
+/** Numbers at any position of a byte array, big-endian unless the name says otherwise. */
+public final class ArrayViews {
+    private ArrayViews() {}
+
+    public static short getShort(byte[] bytes, int at) {
+        return (short) (bytes[at] << 8 | bytes[at + 1] & 0xff);
+    }
+
+    public static void putShort(byte[] bytes, int at, short value) {
+        bytes[at] = (byte) (value >> 8);
+        bytes[at + 1] = (byte) value;
+    }
+
+    public static int getInt(byte[] bytes, int at) {
+        return Intrinsics.FASTEST.getInt(bytes, at);
+    }
+
+    public static long getLong(byte[] bytes, int at) {
+        return Intrinsics.FASTEST.getLong(bytes, at);
+    }
+
+    public static long getLongLittleEndian(byte[] bytes, int at) {
+        return Intrinsics.FASTEST.getLongLittleEndian(bytes, at);
+    }
+
+    public static void putInt(byte[] bytes, int at, int value) {
+        Intrinsics.FASTEST.putInt(bytes, at, value);
+    }
+
+    public static void putLong(byte[] bytes, int at, long value) {
+        Intrinsics.FASTEST.putLong(bytes, at, value);
+    }
+}

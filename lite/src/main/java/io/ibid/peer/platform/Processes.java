@@ -1,0 +1,41 @@
+package io.ibid.peer.platform;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+/** What the runtime tells about processes. Android has no {@code ProcessHandle}, but it has Linux's {@code /proc}. */
+public final class Processes {
+    private static final String HANDLE = "java.lang.ProcessHandle";
+
+    private Processes() {}
+
+    public static long currentId() {
+        OptionalMethod current = OptionalMethod.find(HANDLE, "current");
+        if (current != null) {
+            return (Long) OptionalMethod.require(HANDLE, "pid").call(current.call(null));
+        }
+        try {
+            return Long.parseLong(Files.readSymbolicLink(Path.of("/proc/self")).toString());
+        } catch (IOException e) {
+            throw new UncheckedIOException("cannot read this process's id from /proc/self", e);
+        }
+    }
+
+    /** When a living process started. Empty if that is unknown, and for a zombie, which has no command. */
+    public static Optional<Instant> startOf(long id) {
+        return Optional.ofNullable(OptionalMethod.find(HANDLE, "of", long.class))
+                .flatMap(of -> (Optional<?>) of.call(null, id))
+                .map(process -> OptionalMethod.require(HANDLE, "info").call(process))
+                .filter(info -> detail(info, "command").isPresent())
+                .flatMap(info -> detail(info, "startInstant"))
+                .map(Instant.class::cast);
+    }
+
+    private static Optional<?> detail(Object info, String name) {
+        return (Optional<?>) OptionalMethod.require(HANDLE + "$Info", name).call(info);
+    }
+}
