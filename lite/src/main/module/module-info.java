@@ -3,7 +3,6 @@ open module ibid.lite {
     requires transitive org.jspecify;
     requires com.fasterxml.jackson.databind;
     requires ibid.core;
-    requires java.net.http;
     requires javax.jmdns;
     requires org.slf4j;
 

@@ -12,6 +12,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.route.TunnelSecurity;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Platform;
+import io.ibid.peer.transport.http.WebClient;
 import io.ibid.peer.transport.link.OpenLinks;
 import io.ibid.peer.transport.link.PeerAuthenticator;
 import io.ibid.peer.transport.link.Rejections;
@@ -21,7 +22,6 @@ import io.ibid.peer.transport.link.WebSocketWire;
 import io.ibid.peer.transport.link.Wire;
 import io.ibid.peer.transport.login.LoginClient;
 import io.ibid.peer.transport.login.Logins;
-import io.ibid.peer.transport.login.WebClient;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.peer.transport.stream.CustomTransports;
 import io.ibid.peer.transport.stream.MessagePipe;
@@ -43,7 +43,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.net.http.HttpTimeoutException;
 import java.security.KeyPair;
 import java.util.Collection;
 import java.util.Set;
@@ -289,8 +288,7 @@ public final class Transport implements Links, AutoCloseable {
                     dialTcp(address, dialler);
                 }
             } catch (IOException | RuntimeException failed) { // the dialer retries only when it hears of the failure
-                CONNECT_TIMEOUT_MS.observe(
-                        failed instanceof SocketTimeoutException || failed instanceof HttpTimeoutException);
+                CONNECT_TIMEOUT_MS.observe(failed instanceof SocketTimeoutException);
                 ConnectionFailure failure = NetworkErrors.classify(failed);
                 links.onLoop(() -> dialler.failed(failure));
             }

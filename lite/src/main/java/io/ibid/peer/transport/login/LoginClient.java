@@ -13,6 +13,9 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
+import io.ibid.peer.transport.http.HttpConnection;
+import io.ibid.peer.transport.http.Response;
+import io.ibid.peer.transport.http.WebClient;
 import io.ibid.peer.transport.stream.ConnectionException;
 import io.ibid.peer.transport.stream.InflowMeter;
 import io.ibid.peer.transport.stream.NetworkErrors;
@@ -20,8 +23,8 @@ import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.PeerCredential;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
+import java.io.OutputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -30,7 +33,6 @@ import java.security.cert.CertificateException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -72,8 +74,22 @@ public final class LoginClient {
      */
     Login login(ServerAddress server, String provider, String token, Predicate<PeerKey> isObeyed) throws IOException {
         server.requireSafe();
-        String challenge =
-                text(send(client.newRequest(server.http("/auth/cert")).build()), "challenge");
+        Value.Struct response;
+        try (HttpConnection connection = client.newConnection()) {
+            String challenge = text(send(connection, server.http("/auth/cert"), null), "challenge");
+            response = sendNext(connection, server.http("/auth/login"), request(provider, token, challenge));
+        }
+        RevocationStore store = revocations;
+        hasTimedOut = false;
+        Login login = read(response, provider, token);
+        PeerCredential credential = login.peerCredential();
+        if (store != null && credential != null && isObeyed.test(credential.authorityKey())) {
+            storeRevocations(response, credential.authorityKey(), store);
+        }
+        return login;
+    }
+
+    private String request(String provider, String token, String challenge) {
         Value.Struct.Builder request = Value.Struct.builder()
                 .put("databaseID", Value.of(databaseId))
                 .put("provider", Value.of(provider))
@@ -88,17 +104,7 @@ public final class LoginClient {
                 request.put("revocationsBytes", Value.of(LoginThreshold.LOGIN_REVOCATIONS_BYTES.value()));
             }
         }
-        Value.Struct response = send(client.newRequest(server.http("/auth/login"))
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(Json.write(request.build())))
-                .build());
-        hasTimedOut = false;
-        Login login = read(response, provider, token);
-        PeerCredential credential = login.peerCredential();
-        if (store != null && credential != null && isObeyed.test(credential.authorityKey())) {
-            storeRevocations(response, credential.authorityKey(), store);
-        }
-        return login;
+        return Json.write(request.build());
     }
 
     /** The servers of earlier releases send none. */
@@ -165,65 +171,70 @@ public final class LoginClient {
         return info == Value.MISSING || info == Value.NULL ? null : Json.write(info);
     }
 
-    private Value.Struct send(HttpRequest request) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        HttpResponse<Void> response = exchange(request, bytes);
-        String status = request.uri() + " responded with HTTP status " + response.statusCode();
-        String obstacle = NetworkErrors.obstacle(response);
+    /** Reuses the connection, which saves a TLS handshake, unless the server or a proxy has closed it. */
+    private Value.Struct sendNext(HttpConnection used, URI uri, String json) throws IOException {
+        if (!used.isClosed()) {
+            try {
+                return send(used, uri, json);
+            } catch (IOException failed) {
+                if (NetworkErrors.classify(failed).kind() != Kind.CLOSED) {
+                    throw failed;
+                }
+            }
+        }
+        try (HttpConnection fresh = client.newConnection()) {
+            return send(fresh, uri, json);
+        }
+    }
+
+    private Value.Struct send(HttpConnection connection, URI uri, @Nullable String json) throws IOException {
+        ResponseBody received = new ResponseBody();
+        Response response =
+                connection.within(LOGIN_RESPONSE_MS, received.meter, () -> connection.exchange(uri, json, received));
+        if (response == null) {
+            hasTimedOut = true;
+            throw new ConnectionException(
+                    Kind.NO_RESPONSE,
+                    "the server did not respond to the login within " + LOGIN_RESPONSE_MS.value() + " ms");
+        }
+        String status = uri + " responded with HTTP status " + response.status();
+        String obstacle = response.obstacle();
         if (obstacle != null) {
             throw new IOException(status + obstacle);
         }
         Value body;
         try {
-            body = Json.parse(bytes.toByteArray());
+            body = Json.parse(received.bytes.toByteArray());
         } catch (MalformedException e) {
             throw new ConnectionException(Kind.NOT_A_PEER, status + " and a body that is not JSON");
         }
-        if (response.statusCode() == UNAUTHORIZED) {
+        if (response.status() == UNAUTHORIZED) {
             throw new LoginRejectedException(kind(body, Kind.LOGIN_REJECTED), reason(body), clientInfo(body));
         }
-        if (response.statusCode() != OK || !(body instanceof Value.Struct struct)) {
+        if (response.status() != OK || !(body instanceof Value.Struct struct)) {
             throw new ConnectionException(kind(body, Kind.OTHER), status + ": " + reason(body));
         }
         return struct;
     }
 
-    /** Bounds the time and the size of the whole response. {@link HttpRequest#timeout} would cover its header only. */
-    private HttpResponse<Void> exchange(HttpRequest request, ByteArrayOutputStream body) throws IOException {
-        InflowMeter meter = new InflowMeter();
-        CompletableFuture<HttpResponse<Void>> exchange = client.http()
-                .sendAsync(
-                        request,
-                        HttpResponse.BodyHandlers.ofByteArrayConsumer(piece -> piece.ifPresent(bytes -> {
-                            meter.count(bytes.length);
-                            append(body, bytes);
-                        })));
-        try {
-            if (meter.awaitInTime(exchange, LOGIN_RESPONSE_MS)) {
-                return exchange.get();
-            }
-            hasTimedOut = true;
-            throw new ConnectionException(
-                    Kind.NO_RESPONSE,
-                    "the server did not respond to the login within " + LOGIN_RESPONSE_MS.value() + " ms");
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException failed
-                    ? failed
-                    : new IOException("the login failed", e.getCause());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted while logging in", e);
-        } finally {
-            exchange.cancel(true);
-        }
-    }
+    private static final class ResponseBody extends OutputStream {
+        final InflowMeter meter = new InflowMeter();
+        final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
 
-    private static void append(ByteArrayOutputStream body, byte[] bytes) {
-        if (LOGIN_RESPONSE_BYTES.isExceededBy((long) body.size() + bytes.length)) {
-            throw new IllegalStateException(
-                    "the response to the login is longer than " + LOGIN_RESPONSE_BYTES.value() + " bytes");
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value});
         }
-        body.writeBytes(bytes);
+
+        @Override
+        public void write(byte[] piece, int offset, int length) throws IOException {
+            meter.count(length);
+            if (LOGIN_RESPONSE_BYTES.isExceededBy((long) bytes.size() + length)) {
+                throw new IOException(
+                        "the response to the login is longer than " + LOGIN_RESPONSE_BYTES.value() + " bytes");
+            }
+            bytes.write(piece, offset, length);
+        }
     }
 
     private static Kind kind(Value body, Kind otherwise) {

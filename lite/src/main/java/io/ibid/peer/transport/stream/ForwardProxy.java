@@ -9,21 +9,22 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives the JVM's forward proxy its password, by Basic authentication.
  *
- * <p>The password goes into each request's {@code Proxy-Authorization}, which the JDK's client sends to a proxy and never to the server.
- * An {@link Authenticator} on that client would turn every 401 without a challenge, such as a rejected login, into an I/O error.
+ * <p>The password goes into each request's {@code Proxy-Authorization}, which a client sends to a proxy and never to the server.
+ * An {@link Authenticator} on the JDK's client would turn every 401 without a challenge, such as a rejected login, into an I/O error.
  */
 public final class ForwardProxy {
     /** The JDK lists Basic here by default, and reads the property once, when its HTTP client is first used. */
     private static final String DISABLED_FOR_TUNNELS = "jdk.http.auth.tunneling.disabledSchemes";
 
-    static final int AUTHENTICATION_REQUIRED = 407;
-    static final String REMEDY = "; the proxy needs a valid password: start the JVM with -Dhttps.proxyUser=USER,"
+    public static final int AUTHENTICATION_REQUIRED = 407;
+    public static final String REMEDY = "; the proxy needs a valid password: start the JVM with -Dhttps.proxyUser=USER,"
             + " -Dhttps.proxyPassword=PASSWORD and -D" + DISABLED_FOR_TUNNELS + "=";
 
     private ForwardProxy() {}
@@ -42,7 +43,7 @@ public final class ForwardProxy {
      * @param url of the scheme http, https, ws or wss
      */
     public static void authorize(URI url, BiConsumer<String, String> headers) {
-        URI target = URI.create(url.toString().replaceFirst("^ws", "http"));
+        URI target = asHttp(url);
         InetSocketAddress proxy = proxyFor(target);
         PasswordAuthentication login = proxy == null ? null : loginAt(proxy, target.getScheme());
         if (login != null) {
@@ -52,10 +53,24 @@ public final class ForwardProxy {
         }
     }
 
-    /** The proxy that the JDK's client chooses; null for none. */
-    private static @Nullable InetSocketAddress proxyFor(URI target) {
+    /** As {@link #authorize} for a {@code CONNECT}. Like the JDK, it withholds the password unless the user has allowed Basic there. */
+    public static void authorizeTunnel(URI url, BiConsumer<String, String> headers) {
+        allowConfiguredPassword();
+        if (!System.getProperty(DISABLED_FOR_TUNNELS, "basic")
+                .toLowerCase(Locale.ROOT)
+                .contains("basic")) {
+            authorize(url, headers);
+        }
+    }
+
+    private static URI asHttp(URI url) {
+        return URI.create(url.toString().replaceFirst("^ws", "http"));
+    }
+
+    /** The JVM's HTTP proxy for a URL; null for none. */
+    public static @Nullable InetSocketAddress proxyFor(URI target) {
         ProxySelector selector = ProxySelector.getDefault();
-        List<Proxy> proxies = selector == null ? List.of() : selector.select(target);
+        List<Proxy> proxies = selector == null ? List.of() : selector.select(asHttp(target));
         return !proxies.isEmpty() && proxies.getFirst().type() == Proxy.Type.HTTP
                 ? (InetSocketAddress) proxies.getFirst().address()
                 : null;

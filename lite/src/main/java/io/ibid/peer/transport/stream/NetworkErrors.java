@@ -7,14 +7,12 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.io.Closeable;
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
-import java.net.http.HttpResponse;
-import java.net.http.HttpTimeoutException;
-import java.net.http.WebSocketHandshakeException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.util.Locale;
@@ -58,10 +56,7 @@ public final class NetworkErrors {
                 || find(failure, UnresolvedAddressException.class) != null) {
             return new ConnectionFailure(Kind.UNKNOWN_HOST, "unknown host");
         }
-        if (find(failure, WebSocketHandshakeException.class) instanceof WebSocketHandshakeException refused) {
-            return new ConnectionFailure(Kind.NOT_A_PEER, refusedUpgrade(refused.getResponse()));
-        }
-        if (find(failure, HttpTimeoutException.class) != null || find(failure, SocketTimeoutException.class) != null) {
+        if (find(failure, SocketTimeoutException.class) != null) {
             return new ConnectionFailure(Kind.NO_RESPONSE, "the connection timed out");
         }
         String message = innermostMessage(failure);
@@ -80,32 +75,13 @@ public final class NetworkErrors {
         }
         String cause = Objects.requireNonNullElse(message, failure.getClass().getSimpleName());
         if (find(failure, SSLException.class) != null) {
-            // The JDK has several strings for a close during the handshake, which all begin like this.
-            return lowerCase.startsWith("remote host ")
+            // The JDK has several strings for a close during the handshake, and may wrap the end of the stream.
+            return lowerCase.startsWith("remote host ") || find(failure, EOFException.class) != null
                     ? new ConnectionFailure(Kind.ABANDONED, CLOSED_DURING_TLS)
                     : new ConnectionFailure(Kind.OTHER, "TLS failed: " + cause);
         }
         return new ConnectionFailure(
                 find(failure, SocketException.class) == null ? Kind.OTHER : Kind.NO_RESPONSE, cause);
-    }
-
-    private static String refusedUpgrade(HttpResponse<?> response) {
-        return "the WebSocket upgrade was refused with HTTP status " + response.statusCode()
-                + Objects.requireNonNullElse(
-                        obstacle(response), "; a proxy must pass on the headers Upgrade and Connection");
-    }
-
-    /** The end of a sentence that has named the status; null unless the response is a redirect or a proxy's demand for a password. */
-    public static @Nullable String obstacle(HttpResponse<?> response) {
-        if (response.statusCode() == ForwardProxy.AUTHENTICATION_REQUIRED) {
-            return ForwardProxy.REMEDY;
-        }
-        return response.headers()
-                .firstValue("Location")
-                .filter(location -> response.statusCode() / 100 == 3)
-                .map(location ->
-                        " and a redirect to " + location + "; redirects are not followed, so configure that server")
-                .orElse(null);
     }
 
     public static void closeOrWarn(Closeable connection) {

@@ -1,0 +1,73 @@
+package io.ibid.peer.transport.http;
+
+import io.ibid.peer.Release;
+import io.ibid.peer.transport.stream.ForwardProxy;
+import io.ibid.peer.transport.tls.TrustedCertificates;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** The HTTP connections of one database, for logins and WebSockets, and their settings. Thread-safe. */
+public final class WebClient {
+    private static final String ROUTING_HINT_HEADER = "X-DITTO-ROUTING-HINT";
+
+    private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
+    private boolean isUsed;
+    private boolean isClosed;
+    /** Null: the system's CAs. */
+    private volatile @Nullable SSLContext trust;
+
+    private volatile long routingHint;
+
+    public WebClient() {
+        ForwardProxy.allowConfiguredPassword();
+    }
+
+    public synchronized void trust(TrustedCertificates certificates) {
+        if (isUsed) {
+            throw new IllegalStateException("the trusted CAs cannot change after the first login");
+        }
+        trust = certificates.context();
+    }
+
+    public void setRoutingHint(long hint) {
+        routingHint = hint;
+    }
+
+    public synchronized HttpConnection newConnection() throws IOException {
+        if (isClosed) {
+            throw new IOException("the database is closed");
+        }
+        isUsed = true;
+        HttpConnection connection = new HttpConnection(this);
+        connections.add(connection);
+        return connection;
+    }
+
+    void closed(HttpConnection connection) {
+        connections.remove(connection);
+    }
+
+    SSLSocketFactory tlsSockets() {
+        SSLContext own = trust;
+        return own == null ? (SSLSocketFactory) SSLSocketFactory.getDefault() : own.getSocketFactory();
+    }
+
+    /** A login is valid only at the server that has issued it, so a load balancer needs the hint on every request. */
+    void addHeaders(Map<String, String> headers) {
+        headers.put("User-Agent", "Ibid/" + Release.VERSION);
+        long hint = routingHint;
+        if (hint != 0) {
+            headers.put(ROUTING_HINT_HEADER, Long.toString(hint));
+        }
+    }
+
+    public synchronized void close() {
+        isClosed = true;
+        connections.forEach(HttpConnection::close);
+    }
+}

@@ -1,0 +1,184 @@
+package io.ibid.peer.transport.http;
+
+import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
+
+import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Platform;
+import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.peer.transport.stream.InflowMeter;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** The client's end of a WebSocket (RFC 6455), with binary messages and no extensions. One thread reads, one writes, and any closes. */
+public final class WebSocket {
+    static final int FINAL = 0x80;
+    static final int CONTINUATION = 0;
+    static final int TEXT = 1;
+    static final int BINARY = 2;
+    static final int CLOSE = 8;
+    static final int PING = 9;
+    static final int PONG = 10;
+
+    static final int MASKED = 0x80;
+    static final int LENGTH_IN_2_BYTES = 126;
+    static final int LENGTH_IN_8_BYTES = 127;
+
+    private static final Logger log = Logs.of(WebSocket.class);
+    private static final int MASK_BYTES = 4;
+    private static final short NORMAL_CLOSURE = 1000;
+    private static final String ACCEPT_SUFFIX = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final HttpConnection connection;
+    private final WebSocketReader reader;
+    private final ReentrantLock writing = new ReentrantLock();
+    private final AtomicReference<byte @Nullable []> unansweredPing = new AtomicReference<>();
+
+    private WebSocket(HttpConnection connection, InflowMeter meter) {
+        this.connection = connection;
+        this.reader = new WebSocketReader(connection.in(), meter, this::onPing);
+    }
+
+    /**
+     * Blocks until the upgrade has succeeded, failed or timed out.
+     *
+     * @param meter counts the bytes of messages as they arrive
+     * @throws ConnectionException of the kind {@code NOT_A_PEER} if the response is not an upgrade
+     */
+    public static WebSocket connect(WebClient client, URI uri, InflowMeter meter) throws IOException {
+        HttpConnection connection = client.newConnection();
+        WebSocket socket = connection.within(CONNECT_TIMEOUT_MS, meter, () -> {
+            upgrade(connection, uri);
+            return new WebSocket(connection, meter);
+        });
+        if (socket == null) {
+            throw new SocketTimeoutException("the WebSocket upgrade timed out");
+        }
+        return socket;
+    }
+
+    private static void upgrade(HttpConnection connection, URI uri) throws IOException, NoSuchAlgorithmException {
+        String key = Base64.getEncoder().encodeToString(randomBytes(16));
+        Map<String, String> headers = Map.of(
+                "Connection",
+                "Upgrade",
+                "Upgrade",
+                "websocket",
+                "Sec-WebSocket-Version",
+                "13",
+                "Sec-WebSocket-Key",
+                key);
+        Response response = connection.request("GET", uri, headers, new byte[0]);
+        byte[] accept =
+                MessageDigest.getInstance("SHA-1").digest((key + ACCEPT_SUFFIX).getBytes(StandardCharsets.US_ASCII));
+        if (response.status() != Response.SWITCHING_PROTOCOLS
+                || !response.lists("upgrade", "websocket")
+                || !response.header("sec-websocket-accept")
+                        .equals(Base64.getEncoder().encodeToString(accept))) {
+            throw new ConnectionException(
+                    Kind.NOT_A_PEER,
+                    "the WebSocket upgrade was refused with HTTP status " + response.status()
+                            + Objects.requireNonNullElse(
+                                    response.obstacle(), "; a proxy must pass on the headers Upgrade and Connection"));
+        }
+    }
+
+    /** See {@link WebSocketReader#read}. */
+    public byte @Nullable [] read() throws IOException {
+        return reader.read();
+    }
+
+    /** Sends one message, and returns the bytes that this took on the network. */
+    public long send(List<byte[]> fragments) throws IOException {
+        long bytes = 0;
+        for (int i = 0; i < fragments.size(); i++) {
+            bytes += sendFrame(
+                    (i == 0 ? BINARY : CONTINUATION) | (i == fragments.size() - 1 ? FINAL : 0), fragments.get(i));
+        }
+        return bytes;
+    }
+
+    public void sendClose() throws IOException {
+        sendFrame(FINAL | CLOSE, ByteBuffer.allocate(2).putShort(NORMAL_CLOSURE).array());
+    }
+
+    /** Without the mask, which only a client sends. */
+    public static int headerBytes(int payloadBytes) {
+        return payloadBytes < LENGTH_IN_2_BYTES ? 2 : payloadBytes <= 0xffff ? 4 : 10;
+    }
+
+    private int sendFrame(int firstByte, byte[] payload) throws IOException {
+        byte[] frame = frame(firstByte, payload);
+        writing.lock();
+        try {
+            connection.out().write(frame);
+        } finally {
+            writing.unlock();
+        }
+        return frame.length;
+    }
+
+    private static byte[] frame(int firstByte, byte[] payload) {
+        int headerBytes = headerBytes(payload.length);
+        int start = headerBytes + MASK_BYTES;
+        ByteBuffer header = ByteBuffer.allocate(start + payload.length).put((byte) firstByte);
+        switch (headerBytes) {
+            case 2 -> header.put((byte) (MASKED | payload.length));
+            case 4 -> header.put((byte) (MASKED | LENGTH_IN_2_BYTES)).putShort((short) payload.length);
+            default -> header.put((byte) (MASKED | LENGTH_IN_8_BYTES)).putLong(payload.length);
+        }
+        byte[] mask = randomBytes(MASK_BYTES);
+        byte[] frame = header.put(mask).array();
+        for (int i = 0; i < payload.length; i++) {
+            frame[start + i] = (byte) (payload[i] ^ mask[i % MASK_BYTES]);
+        }
+        return frame;
+    }
+
+    /** The reader must not wait for a blocked writer, so another thread answers. It answers only the newest ping, as the RFC allows. */
+    private void onPing(byte[] payload) {
+        if (unansweredPing.getAndSet(payload) == null) {
+            Platform.current().startIo("ibid-pong", this::answerPing);
+        }
+    }
+
+    private void answerPing() {
+        writing.lock();
+        try {
+            sendFrame(FINAL | PONG, Objects.requireNonNull(unansweredPing.getAndSet(null)));
+        } catch (IOException broken) { // the reader reports it
+            log.debug("cannot answer a WebSocket ping: {}", broken.toString());
+        } finally {
+            writing.unlock();
+        }
+    }
+
+    private static byte[] randomBytes(int count) {
+        byte[] bytes = new byte[count];
+        RANDOM.nextBytes(bytes);
+        return bytes;
+    }
+
+    public boolean isClosed() {
+        return connection.isClosed();
+    }
+
+    public void close() {
+        connection.close();
+    }
+}
