@@ -22,6 +22,7 @@
 
   <modules>
     <module>testkit</module>
+    <module>backport</module>
     <module>core</module>
     <module>lite</module>
     <module>peer</module>
@@ -41,7 +42,9 @@
     <!-- The address of the public repository. Ibid has none yet, and the profile `central` refuses to publish without one. -->
     <ibid.url/>
 
+    <animal-sniffer>1.28</animal-sniffer>
     <archunit>1.5.0</archunit>
+    <asm>9.10.1</asm>
     <assertj>3.27.7</assertj>
     <awaitility>4.3.0</awaitility>
     <aws-client>0.1.24</aws-client>
@@ -58,6 +61,7 @@
     <micrometer>1.18.0</micrometer>
     <mime4j>0.8.15</mime4j>
     <prometheus>1.10.0</prometheus>
+    <gummy-bears>0.15.0</gummy-bears>
     <helidon>4.5.0</helidon>
     <httpcore>4.4.16</httpcore>
     <httpmime>4.5.14</httpmime>

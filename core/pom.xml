@@ -10,6 +10,10 @@
   <name>Ibid core</name>
   <description>Ibid's engine: merging, storage, queries and the sync protocol. Internal; applications depend on ibid-peer or ibid-lite.</description>
 
+  <properties>
+    <ibid.versioned>io/ibid/core/platform/JdkIntrinsics.class</ibid.versioned>
+  </properties>
+
   <dependencies>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId></dependency>
@@ -20,6 +24,54 @@
 
   <build>
     <plugins>
+      <!-- Rewrites the classes for JDK 17, and fails if they use what it or Android's API 26 lacks. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <dependencies>
+          <dependency><groupId>io.ibid</groupId><artifactId>ibid-backport</artifactId><version>${project.version}</version></dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>backport</id>
+            <phase>compile</phase>
+            <goals><goal>java</goal></goals>
+            <configuration>
+              <mainClass>io.ibid.backport.Backport</mainClass>
+              <includePluginDependencies>true</includePluginDependencies>
+              <includeProjectDependencies>false</includeProjectDependencies>
+              <arguments>
+                <argument>android</argument>
+                <argument>${project.build.outputDirectory}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Android's build tools leave out the versioned classes of a multi-release jar. -->
+      <plugin>
+        <artifactId>maven-resources-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>versioned-classes</id>
+            <phase>prepare-package</phase>
+            <goals><goal>copy-resources</goal></goals>
+            <configuration>
+              <resources>
+                <resource><directory>${project.build.outputDirectory}</directory><includes><include>${ibid.versioned}</include></includes></resource>
+              </resources>
+              <outputDirectory>${project.build.outputDirectory}/META-INF/versions/17</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <archive><manifestEntries><Multi-Release>true</Multi-Release></manifestEntries></archive>
+          <excludes><exclude>${ibid.versioned}</exclude></excludes>
+        </configuration>
+      </plugin>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
     </plugins>
   </build>

@@ -11,6 +11,7 @@
   <description>Suspending calls, flows and data classes for Kotlin applications that embed Ibid</description>
 
   <properties>
+    <maven.compiler.release>17</maven.compiler.release>
     <kotlin>2.2.21</kotlin>
     <coroutines>1.10.2</coroutines>
     <!-- A daemon would start a second JVM and outlive the build. -->

@@ -20,6 +20,31 @@
 
   <build>
     <plugins>
+      <!-- Rewrites the classes for JDK 17, and fails if they use what it or Android's API 26 lacks. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <dependencies>
+          <dependency><groupId>io.ibid</groupId><artifactId>ibid-backport</artifactId><version>${project.version}</version></dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>backport</id>
+            <phase>compile</phase>
+            <goals><goal>java</goal></goals>
+            <configuration>
+              <mainClass>io.ibid.backport.Backport</mainClass>
+              <includePluginDependencies>true</includePluginDependencies>
+              <includeProjectDependencies>false</includeProjectDependencies>
+              <arguments>
+                <argument>android</argument>
+                <argument>${project.build.outputDirectory}</argument>
+                <argument>${project.basedir}/../core/${ibid.target}/classes</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
       <!-- The comments of the API are held to what Javadoc takes without a warning; this costs the compiler next to nothing. -->
       <plugin>
@@ -55,7 +80,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- ArchiveTest compares `ibid classpath --lite` with this list. -->
+      <!-- ArchiveTest compares the lite class path with this list. -->
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>

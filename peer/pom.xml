@@ -31,6 +31,32 @@
 
   <build>
     <plugins>
+      <!-- Rewrites the classes for JDK 17, and fails if they use what it lacks. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <dependencies>
+          <dependency><groupId>io.ibid</groupId><artifactId>ibid-backport</artifactId><version>${project.version}</version></dependency>
+        </dependencies>
+        <executions>
+          <execution>
+            <id>backport</id>
+            <phase>compile</phase>
+            <goals><goal>java</goal></goals>
+            <configuration>
+              <mainClass>io.ibid.backport.Backport</mainClass>
+              <includePluginDependencies>true</includePluginDependencies>
+              <includeProjectDependencies>false</includeProjectDependencies>
+              <arguments>
+                <argument>jdk-only</argument>
+                <argument>${project.build.outputDirectory}</argument>
+                <argument>${project.basedir}/../core/${ibid.target}/classes</argument>
+                <argument>${project.basedir}/../lite/${ibid.target}/classes</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
       <!-- The API of this artifact is that of ibid-lite. -->
       <plugin>

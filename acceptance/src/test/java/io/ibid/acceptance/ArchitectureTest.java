@@ -35,6 +35,7 @@ class ArchitectureTest {
 
     /** Each module with main code, and the modules that this code may use. */
     private static final Map<String, String> MODULES = Map.ofEntries(
+            Map.entry("backport", ""),
             Map.entry("core", ""),
             Map.entry("lite", "core"),
             Map.entry("peer", "lite core"),

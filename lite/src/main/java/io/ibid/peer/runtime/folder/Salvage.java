@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.attachment.ContentCheck;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.AboveApi26;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.check.Rebuild;
@@ -145,6 +146,7 @@ public final class Salvage {
     }
 
     /** The next opening deletes the files that the new store has lost track of. */
+    @AboveApi26("Android refuses hard links, so it gets copies")
     private void linkAttachments(Path to) throws IOException {
         Path attachments = folder.resolve(ATTACHMENTS);
         if (!Files.isDirectory(attachments)) {
