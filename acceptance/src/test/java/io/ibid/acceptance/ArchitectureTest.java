@@ -56,7 +56,7 @@ class ArchitectureTest {
                     ". forward admin feed transfer api metrics sync auth audit console filter routing admission database http tls threshold",
             "cluster", "node feed objects replica control placement .",
             "transfer", ". json csv file client message",
-            "simulation", ". failover fault scenario workload oracle kernel machine network population contract",
+            "simulation", ". failover fault scenario workload oracle kernel machine network population disk contract",
             "cli", ". checkout service admin data demo options mesh shell config results client terminal logging");
 
     /** The released API, whose packages name each other's types. They count as one package, above all others of {@code peer}. */

@@ -5,6 +5,9 @@ public enum MemoryUse {
     /** Documents and index entries that were read. Evicts. */
     PAGE_CACHE(1, 16),
 
+    /** The memtables and the block cache of a store of sorted files. Flushes and evicts. */
+    STORE(1, 4),
+
     /** Prepared statements. Evicts. */
     STATEMENT_CACHE(1, 32),
 

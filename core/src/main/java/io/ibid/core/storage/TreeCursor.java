@@ -56,7 +56,7 @@ final class TreeCursor implements Cursor {
     }
 
     /** The next entry downwards will be the last one whose key is less; null: the last one. */
-    private void standAbove(byte @Nullable [] key) {
+    void standAbove(byte @Nullable [] key) {
         descend(key, true);
         at = leaf == null ? 0 : key == null ? leaf.size() : leaf.ceiling(key);
     }

@@ -31,7 +31,7 @@ public final class Journal implements AutoCloseable {
         /** The position up to which all entries are there and stay there, whatever happens. */
         long settled();
 
-        /** Brings there what was appended so far. */
+        /** Brings there what was appended so far, because the journal has many files. A home that bounds the journal itself need not. */
         void settle();
 
         Lengths lengths();
@@ -146,6 +146,11 @@ public final class Journal implements AutoCloseable {
         JournalRecovery recovery = JournalRecovery.read(folder, lengths, position);
         recovery.replay(replay);
         return recovery.losses();
+    }
+
+    /** The names of a journal's files in the folder. */
+    public static List<String> files(Folder folder) throws IOException {
+        return Segments.names(folder);
     }
 
     /** The position from which entries continue after {@link #clear}. */

@@ -1,0 +1,118 @@
+package io.ibid.core.storage.sorted;
+
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.storage.journal.Journal;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
+
+/**
+ * Commits changes to the set of files, in the order that makes them safe: the new tables and their names are durable, then the manifest,
+ * then readers see them, and last the old tables are deleted. A scratch store keeps its manifest in memory only. Thread-safe.
+ */
+final class Catalog implements Journal.Home, Journal.Lengths {
+    private final TableFiles tables;
+    private final Head head;
+    private final ManifestFiles files;
+    private volatile Manifest manifest = Manifest.EMPTY;
+
+    /** Whether the last write has failed, so that the files may hold a manifest that never took effect. */
+    private boolean isInDoubt;
+
+    /** The versions of failed commits. Their tables stay as long as a manifest on the disk may name them. */
+    private final List<Version> failed = new ArrayList<>();
+
+    Catalog(TableFiles tables, Head head, StoreCipher cipher) {
+        this.tables = tables;
+        this.head = head;
+        files = new ManifestFiles(tables.folder, cipher);
+    }
+
+    synchronized void recover(Consumer<String> warnings) throws IOException {
+        if (tables.isDurable) {
+            manifest = files.recover(warnings);
+        }
+        head.install(new Version(tables.recover(manifest)), Head.Cause.NEW_CONTENT);
+    }
+
+    Manifest manifest() {
+        return manifest;
+    }
+
+    /** Edits the list of runs, and the manifest with it. Takes over the new tables even if it fails. */
+    synchronized void commit(Head.Cause cause, Consumer<List<Run>> editRuns, UnaryOperator<Manifest> edit)
+            throws IOException {
+        List<Run> runs = new ArrayList<>(head.view().version().runs);
+        editRuns.accept(runs);
+        Version version = new Version(runs);
+        try {
+            if (tables.isDurable) {
+                tables.folder.force();
+            }
+            update(old -> edit.apply(old).withRuns(runs, tables.lastNumber()));
+        } catch (IOException | RuntimeException | Error failure) {
+            isInDoubt = true;
+            failed.add(version);
+            throw failure;
+        }
+        head.install(version, cause);
+        tables.deleteDiscarded();
+    }
+
+    synchronized void update(UnaryOperator<Manifest> edit) throws IOException {
+        Manifest next = edit.apply(manifest);
+        if (tables.isDurable) {
+            isInDoubt = true;
+            files.write(next);
+        }
+        isInDoubt = false;
+        manifest = next;
+        failed.forEach(Version::release);
+        failed.clear();
+    }
+
+    /** Makes sure that no failed commit can take effect at the next opening. */
+    synchronized void resolveDoubt() throws IOException {
+        if (isInDoubt) {
+            update(UnaryOperator.identity());
+        }
+    }
+
+    @Override
+    public long settled() {
+        return manifest.flushed().offset();
+    }
+
+    /** Does nothing: the writer freezes a memtable when its part of the journal is long, and that bounds the journal. */
+    @Override
+    public void settle() {}
+
+    @Override
+    public Journal.Lengths lengths() {
+        return this;
+    }
+
+    @Override
+    public Map<String, Long> noted() {
+        return manifest.journalLengths();
+    }
+
+    @Override
+    public void note(String file, long length) throws IOException {
+        if (length > noted().getOrDefault(file, 0L)) {
+            update(old -> old.withJournalLengths(lengths -> lengths.put(file, length)));
+        }
+    }
+
+    @Override
+    public synchronized void forget(Collection<String> names) throws IOException {
+        if (isInDoubt || !Collections.disjoint(noted().keySet(), names)) {
+            update(old -> old.withJournalLengths(lengths -> names.forEach(lengths::remove)));
+        }
+    }
+}

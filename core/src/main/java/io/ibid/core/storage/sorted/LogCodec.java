@@ -1,0 +1,70 @@
+package io.ibid.core.storage.sorted;
+
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.file.FileCipher;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.storage.journal.Journal;
+import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns batches into sealed entries of the journal, and back. An entry is sealed under its number, so none can be dropped from the middle,
+ * repeated or moved unnoticed. Confined to one thread at a time.
+ */
+final class LogCodec {
+    private static final int PUT = 0;
+    private static final int REMOVE = 1;
+
+    private final FileCipher cipher;
+    private LogPosition position;
+
+    LogCodec(StoreCipher storeCipher, LogPosition position) {
+        cipher = storeCipher.forFile("journal", position.salt());
+        this.position = position;
+    }
+
+    /** Behind the last entry that was appended or opened. */
+    LogPosition position() {
+        return position;
+    }
+
+    void append(Batch batch, Journal journal) throws IOException {
+        List<Batch.Operation> operations = batch.operations();
+        Encoder plain =
+                new Encoder(Math.toIntExact(batch.bytes() + 8L * operations.size() + 8)).number(operations.size());
+        for (Batch.Operation operation : operations) {
+            if (operation instanceof Batch.Put put) {
+                plain.number(PUT).string(put.key()).string(put.value());
+            } else {
+                plain.number(REMOVE).string(operation.key());
+            }
+        }
+        byte[] entry = new byte[plain.length() + cipher.tagBytes()];
+        // Sealing waits until the journal has space, because a rejected entry must not use up its nonce.
+        journal.append(entry, end -> {
+            cipher.seal(position.entries(), plain.array(), plain.length(), entry, 0);
+            position = position.next(end);
+        });
+    }
+
+    /** Returns null unless this is the next entry, unchanged. */
+    @Nullable
+    Batch open(byte[] entry, long end) {
+        byte[] plain = new byte[entry.length];
+        if (entry.length <= cipher.tagBytes() || !cipher.open(position.entries(), entry, 0, entry.length, plain)) {
+            return null;
+        }
+        position = position.next(end);
+        Decoder in = new Decoder(plain, 0);
+        Batch batch = new Batch();
+        for (int left = in.count(); left > 0; left--) {
+            if (in.number() == PUT) {
+                batch.put(in.string(), in.string());
+            } else {
+                batch.remove(in.string());
+            }
+        }
+        return batch;
+    }
+}

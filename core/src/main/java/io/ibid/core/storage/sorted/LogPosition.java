@@ -1,0 +1,18 @@
+package io.ibid.core.storage.sorted;
+
+import io.ibid.core.storage.file.StoreCipher;
+
+/**
+ * A place between two entries of the journal, with what it takes to open the entries behind it.
+ *
+ * @param entries how many entries were sealed under this salt before it
+ */
+@SuppressWarnings("ArrayRecordComponent")
+record LogPosition(long offset, byte[] salt, long entries) {
+    static final LogPosition START = new LogPosition(0, new byte[StoreCipher.SALT_BYTES], 0);
+
+    /** The position behind one more entry, which ends at this offset. */
+    LogPosition next(long end) {
+        return new LogPosition(end, salt, entries + 1);
+    }
+}

@@ -1,0 +1,194 @@
+package io.ibid.core.storage.sorted;
+
+import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.TableThreshold;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Schedules the background work of a store: flushes, merges, reclaiming and erasing. An idle store schedules nothing. Thread-safe. */
+final class Maintenance {
+    /** The pause after an erasure for each of its merge steps, so that frequent requests take about a tenth of a thread. */
+    private static final int ERASE_PAUSE_MS_PER_STEP = 50;
+
+    private final SortedStorage storage;
+    private final Head head;
+    private final Catalog catalog;
+    private final Merges merges;
+    private final Job flush;
+    private final Job merge;
+    private final Job review;
+    private final Job endPause;
+    private final AtomicLong bytesSinceReview = new AtomicLong();
+    private final AtomicBoolean isEraseRequested = new AtomicBoolean();
+
+    private enum Erasure {
+        IDLE,
+        MERGING,
+        PAUSED
+    }
+
+    private Erasure erasure = Erasure.IDLE;
+    private long erasureSteps;
+
+    Maintenance(
+            SortedStorage storage, Head head, Catalog catalog, Flusher flusher, Merges merges, Background background) {
+        this.storage = storage;
+        this.head = head;
+        this.catalog = catalog;
+        this.merges = merges;
+        flush = new Job(
+                background,
+                () -> attempt(() -> {
+                    flusher.flush();
+                    scheduleMerge();
+                }));
+        merge = new Job(background, () -> attemptAlone(this::merge));
+        review = new Job(background, () -> attemptAlone(this::review));
+        endPause = new Job(
+                background,
+                () -> attemptAlone(() -> {
+                    erasure = Erasure.IDLE;
+                    scheduleMerge();
+                }));
+    }
+
+    void start() {
+        isEraseRequested.set(catalog.manifest().isErasing());
+        scheduleMerge();
+        scheduleReview();
+    }
+
+    void onWritten(long bytes) {
+        bytesSinceReview.addAndGet(bytes);
+        scheduleReview();
+    }
+
+    void scheduleFlush() {
+        flush.schedule(0);
+    }
+
+    void scheduleMerge() {
+        merge.schedule(0);
+    }
+
+    private void scheduleReview() {
+        review.schedule(DiskThreshold.RECLAIM_DELAY_MS.startTimer());
+    }
+
+    void erase() {
+        isEraseRequested.set(true);
+        scheduleMerge();
+    }
+
+    private synchronized void attemptAlone(SortedStorage.Work work) {
+        attempt(work);
+    }
+
+    private void attempt(SortedStorage.Work work) {
+        if (!head.isClosed() && !storage.hasDefect() && !storage.tryInBackground(work)) {
+            scheduleReview();
+        }
+    }
+
+    private void merge() throws IOException {
+        if (step()) {
+            scheduleMerge();
+        }
+    }
+
+    /** Returns false if there was nothing to do. */
+    private boolean step() throws IOException {
+        if (isEraseRequested.get()) {
+            recordErasing(true);
+            if (erasure == Erasure.IDLE) {
+                startErasure();
+            }
+        }
+        if (!merges.isFullPending()
+                && !merges.isDeferred()
+                && DeadData.slowsScans(head.view().version())) {
+            merges.requestFull();
+        }
+        boolean hasMerged = merges.step();
+        erasureSteps++;
+        if (erasure == Erasure.MERGING && !merges.isFullPending()) {
+            recordErasing(isEraseRequested.get());
+            erasure = Erasure.PAUSED;
+            endPause.schedule(ERASE_PAUSE_MS_PER_STEP * erasureSteps);
+        }
+        return hasMerged;
+    }
+
+    private void recordErasing(boolean isErasing) throws IOException {
+        if (catalog.manifest().isErasing() != isErasing) {
+            catalog.update(manifest -> manifest.withErasing(isErasing));
+        }
+    }
+
+    private void startErasure() throws IOException {
+        isEraseRequested.set(false);
+        try {
+            storage.checkpoint();
+        } catch (IOException | RuntimeException | Error failure) {
+            isEraseRequested.set(true);
+            throw failure;
+        }
+        merges.requestFull();
+        erasure = Erasure.MERGING;
+        erasureSteps = 0;
+    }
+
+    /** Retries what has failed, and gives space back: that of dead data in any case, and that of the journal once writes pause. */
+    private void review() throws IOException {
+        DiskThreshold.RECLAIM_DELAY_MS.expired();
+        scheduleFlush();
+        scheduleMerge();
+        long journalBytes =
+                catalog.noted().values().stream().mapToLong(Long::longValue).sum();
+        if (DiskThreshold.RECLAIM_BUSY_BYTES.isExceededBy(bytesSinceReview.getAndSet(0))) {
+            scheduleReview();
+        } else if (DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(journalBytes)) {
+            storage.checkpoint();
+        }
+        if (merges.isFullPending()) {
+            scheduleReview();
+        } else {
+            reclaim();
+        }
+    }
+
+    private void reclaim() throws IOException {
+        View view = head.retain();
+        try {
+            if (DeadData.isWorthReclaiming(view)) {
+                storage.checkpoint();
+                merges.requestFull();
+            }
+        } finally {
+            view.version().release();
+        }
+    }
+
+    /** Waits for a step in progress. The head is closed, so no other follows. */
+    synchronized void stop() {
+        List.of(flush, merge, review, endPause).forEach(Job::cancel);
+    }
+
+    /** Reclaims and erases for a bounded time, because a short-lived process never reaches a review. */
+    synchronized void finish() throws IOException {
+        if (isEraseRequested.get()) {
+            erasure = Erasure.IDLE;
+        } else if (bytesSinceReview.get() > 0 && !merges.isFullPending()) {
+            reclaim();
+        }
+        for (int steps = 0; isUnfinished() && !TableThreshold.MERGE_STEPS_AT_CLOSE.isReachedBy(steps); steps++) {
+            step();
+        }
+    }
+
+    private boolean isUnfinished() {
+        return isEraseRequested.get() || merges.isFullPending();
+    }
+}

@@ -1,0 +1,143 @@
+package io.ibid.core.storage.sorted;
+
+import io.ibid.core.storage.SortedArrays;
+import io.ibid.core.threshold.TableThreshold;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes one run of several adjacent ones, in steps. Confined to one thread at a time.
+ *
+ * <p>Each output table is committed at once, and the floors of the inputs rise to the next key. So a merge needs little free space, and
+ * can be abandoned at any point without losing its work. A table into whose range no other input has a key joins the output unchanged.
+ */
+final class Merge implements AutoCloseable {
+    /** A table below this part of the target size is rewritten in any case, so that small files do not pile up. */
+    private static final int SMALL_TABLE_DIVISOR = 4;
+
+    private final TableFiles tables;
+    private final Catalog catalog;
+    private final List<Run> inputs;
+    private final MergedSources<RunSource> sources;
+    private final long tableBytes;
+    private final long recency;
+    private final List<Table> output = new ArrayList<>();
+    private @Nullable TableWriter writer;
+
+    // Its place in the store's list of runs. Meanwhile only newer runs change.
+    private final int start;
+    private int end;
+
+    Merge(TableFiles tables, Catalog catalog, List<Run> inputs, int start, long tableBytes) {
+        this.tables = tables;
+        this.catalog = catalog;
+        this.inputs = List.copyOf(inputs);
+        this.start = start;
+        this.tableBytes = tableBytes;
+        end = start + inputs.size();
+        recency = inputs.stream()
+                .flatMap(run -> run.tables.stream())
+                .mapToLong(table -> table.descriptor.name().recency())
+                .reduce(0, Math::max);
+        sources = new MergedSources<>(
+                inputs.stream()
+                        .map(run -> new RunSource(run, false, inputs.size()))
+                        .toList(),
+                false);
+        sources.seek(Run.LEAST_KEY);
+    }
+
+    /** The index of the first newer run. */
+    int end() {
+        return end;
+    }
+
+    /** Returns whether the merge is complete. After an exception only {@link #close} may follow. */
+    boolean step() throws IOException {
+        long bytes = 0;
+        for (byte[] key = sources.key(); key != null; key = sources.key()) {
+            if (TableThreshold.MERGE_STEP_BYTES.isReachedBy(bytes)) {
+                return false;
+            }
+            RunSource source = sources.source();
+            boolean keepsTable = source.isAtStartOfTable() && canKeep(source.table());
+            if (writer != null && (keepsTable || writer.bytes() >= tableBytes)) {
+                commit(key);
+                return false;
+            }
+            if (keepsTable) {
+                output.add(source.table());
+                sources.replaceTop(source.seek(SortedArrays.behind(source.table().lastKey)));
+            } else {
+                copy(key, source);
+                bytes += skip(key);
+            }
+        }
+        commit(null);
+        return true;
+    }
+
+    /** Moves past the key in all inputs, and returns the size of these entries. */
+    private long skip(byte[] key) {
+        long bytes = 0;
+        do {
+            bytes += key.length + sources.source().valueLength();
+            sources.replaceTop(sources.source().next());
+        } while (Arrays.equals(sources.key(), key));
+        return bytes;
+    }
+
+    /** Without an older run, a tombstone has nothing left to hide. */
+    private boolean dropsTombstones() {
+        return start == 0;
+    }
+
+    private boolean canKeep(Table table) {
+        return table.bytes() >= tableBytes / SMALL_TABLE_DIVISOR
+                && !(dropsTombstones() && table.tombstones > 0)
+                && sources.isAloneThrough(table.lastKey);
+    }
+
+    private void copy(byte[] key, RunSource source) throws IOException {
+        if (source.isTombstone() && dropsTombstones()) {
+            return;
+        }
+        if (writer == null) {
+            writer = tables.create(recency);
+        }
+        writer.add(key, source);
+    }
+
+    /** @param nextKey the least key that is not merged yet; null at the end */
+    private void commit(byte @Nullable [] nextKey) throws IOException {
+        if (writer != null) {
+            output.add(writer.finish());
+            writer = null;
+        }
+        List<Run> replacement = new ArrayList<>();
+        if (nextKey != null) {
+            inputs.forEach(input -> replacement.add(input.from(nextKey)));
+        }
+        replacement.add(new Run(output));
+        replacement.removeIf(run -> run.tables.isEmpty());
+        catalog.commit(
+                Head.Cause.MERGE,
+                runs -> {
+                    runs.subList(start, end).clear();
+                    runs.addAll(start, replacement);
+                },
+                UnaryOperator.identity());
+        end = start + replacement.size();
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (writer != null) {
+            writer.close();
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.ibid.core.storage.sorted;
+
+import io.ibid.core.storage.SortedArrays;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Tables with ascending, disjoint key ranges. Immutable. */
+final class Run {
+    static final byte[] LEAST_KEY = {};
+
+    /** What the manifest records. */
+    @SuppressWarnings("ArrayRecordComponent")
+    record Descriptor(byte[] floor, List<Table.Descriptor> tables) {}
+
+    /** Entries below this key do not count: a merge has taken them over. */
+    final byte[] floor;
+
+    final List<Table> tables;
+    final long bytes;
+    private final byte[][] lastKeys;
+
+    Run(List<Table> tables) {
+        this(LEAST_KEY, tables);
+    }
+
+    Run(byte[] floor, List<Table> tables) {
+        this.floor = floor;
+        this.tables = List.copyOf(tables);
+        lastKeys = new byte[tables.size()][];
+        long sum = 0;
+        for (int i = 0; i < lastKeys.length; i++) {
+            Table table = tables.get(i);
+            if (i > 0 && Arrays.compareUnsigned(lastKeys[i - 1], table.firstKey) >= 0) {
+                throw new AssertionError(table.descriptor.name().file() + " overlaps the table before it");
+            }
+            lastKeys[i] = table.lastKey;
+            sum += table.bytes();
+        }
+        bytes = sum;
+    }
+
+    Descriptor descriptor() {
+        return new Descriptor(
+                floor, tables.stream().map(table -> table.descriptor).toList());
+    }
+
+    /** The first table with a key at or above this one, or the count of tables. */
+    int tableOf(byte[] key) {
+        return SortedArrays.ceiling(lastKeys, key);
+    }
+
+    boolean hides(byte[] key) {
+        return floor.length > 0 && Arrays.compareUnsigned(key, floor) < 0;
+    }
+
+    /** This run without the keys below this one. It may have no table left. */
+    Run from(byte[] key) {
+        return hides(key) ? this : new Run(key, tables.subList(tableOf(key), tables.size()));
+    }
+
+    /** As {@link Memtable#get}. */
+    byte @Nullable [] get(byte[] key, long hash) {
+        int at = tableOf(key);
+        return at == lastKeys.length || hides(key) ? null : tables.get(at).get(key, hash);
+    }
+
+    /** The difference of two ranks is the count of entries between their keys. */
+    long rank(byte[] key) {
+        byte[] visible = hides(key) ? floor : key;
+        int at = tableOf(visible);
+        long rank = at == lastKeys.length ? 0 : tables.get(at).rank(visible);
+        for (int i = 0; i < at; i++) {
+            rank += tables.get(i).entries;
+        }
+        return rank;
+    }
+
+    /** False if it certainly has no key with {@code from <= key < to}. Reads no block. */
+    boolean overlaps(byte[] from, byte @Nullable [] to) {
+        int at = tableOf(from);
+        return at < lastKeys.length
+                && (to == null || (!hides(to) && Arrays.compareUnsigned(tables.get(at).firstKey, to) < 0));
+    }
+}

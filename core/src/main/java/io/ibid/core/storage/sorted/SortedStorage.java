@@ -1,0 +1,363 @@
+package io.ibid.core.storage.sorted;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
+import io.ibid.core.storage.Memtable;
+import io.ibid.core.storage.PermanentStorageException;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.Folder;
+import io.ibid.core.threshold.DiskThreshold;
+import java.io.IOException;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A storage of immutable sorted files behind a journal. The caller creates the folder and keeps other processes out of it. Thread-safe.
+ *
+ * <p>After an I/O error, as from a full disk, reads continue and each write tries again. Once a merge meets damage, or a write fails
+ * unexpectedly, the storage rejects writes until it is reopened.
+ */
+public final class SortedStorage implements Storage {
+    interface Work {
+        void run() throws IOException;
+    }
+
+    private final Folder folder;
+    private final StoreOptions options;
+    private final TableFiles tables;
+    private final Head head;
+    private final Catalog catalog;
+    private final Flusher flusher;
+    private final Merges merges;
+    private final Maintenance maintenance;
+
+    /** Guards the log and the active memtable. */
+    private final Object writer = new Object();
+
+    /** Null in a scratch storage. Set while opening. */
+    private @Nullable WriteAheadLog log;
+
+    /** Where the active memtable's batches begin in the journal. */
+    private long memtableOffset;
+
+    private final AtomicLong syncsWithoutJournal = new AtomicLong();
+
+    /** Whether a write or a sync has failed since the last successful write. */
+    private volatile boolean hasFailed;
+
+    private volatile @Nullable Throwable defect;
+
+    private SortedStorage(Folder folder, StoreOptions options, boolean isDurable) {
+        this.folder = folder;
+        this.options = options;
+        tables = new TableFiles(folder, options, isDurable);
+        head = new Head(folder, options.memory());
+        catalog = new Catalog(tables, head, options.cipher());
+        flusher = new Flusher(tables, head, catalog);
+        merges = new Merges(tables, head, catalog, options);
+        maintenance = new Maintenance(this, head, catalog, flusher, merges, options.background());
+    }
+
+    /**
+     * Opens the storage in the folder, or creates one. Files of others are left alone.
+     *
+     * @throws IbidException {@code store/corrupt} if a file is damaged or missing, {@code store/backend} if the folder cannot be used
+     */
+    public static SortedStorage open(Folder folder, StoreOptions options) {
+        return new SortedStorage(folder, options, true).start();
+    }
+
+    /** Creates a storage without journal, manifest or fsync, for data that no later process reads. The caller deletes the folder. */
+    public static SortedStorage scratch(Folder folder, StoreOptions options) {
+        return new SortedStorage(folder, options, false).start();
+    }
+
+    /** Whether the folder has files of such a storage, intact or not. */
+    public static boolean exists(Folder folder) {
+        try {
+            return !Collections.disjoint(folder.names(), ManifestFiles.NAMES)
+                    || !TableName.in(folder).isEmpty();
+        } catch (IOException cause) {
+            throw Failures.of(folder, "open", cause);
+        }
+    }
+
+    private SortedStorage start() {
+        try {
+            try {
+                recover();
+            } catch (IOException | RuntimeException | Error failure) {
+                release();
+                throw failure;
+            }
+        } catch (IOException cause) {
+            throw Failures.of(folder, "open", cause);
+        }
+        maintenance.start();
+        return this;
+    }
+
+    private void recover() throws IOException {
+        catalog.recover(options.warnings());
+        if (tables.isDurable) {
+            log = new WriteAheadLog(folder, options, catalog);
+            log.recover(this::replay);
+            tryInBackground(this::checkpoint); // on a full disk the storage still opens for reading
+        }
+    }
+
+    private void replay(Batch batch) {
+        head.write(head.view().active().with(batch));
+        // The journal holds two memtables, unless a process with more memory wrote it.
+        if (head.view().active().weight() > 2 * options.memtableLimit() && flusher.isIdle()) {
+            tryInBackground(this::flushAll);
+        }
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return head.snapshot();
+    }
+
+    @Override
+    public void write(Batch batch) {
+        synchronized (writer) {
+            change(() -> {
+                prepareWrite();
+                Memtable next = head.view().active().with(batch);
+                if (log != null) {
+                    log.append(batch);
+                }
+                if (!batch.isEmpty()) {
+                    head.write(next);
+                }
+            });
+        }
+        maintenance.onWritten(batch.bytes());
+    }
+
+    /** Does all that can fail before the batch has any effect. */
+    private void prepareWrite() throws IOException {
+        if (hasFailed) {
+            catalog.resolveDoubt();
+        }
+        if (log != null && !log.isWritable()) {
+            merges.catchUp();
+            restartLog(log);
+        }
+        long limit = options.memtableLimit();
+        if (head.view().active().weight() >= limit || position().offset() - memtableOffset >= limit) {
+            merges.catchUp();
+            freeze();
+            maintenance.scheduleFlush();
+        }
+        if (hasFailed && log != null) {
+            log.probe();
+        }
+        hasFailed = false;
+    }
+
+    private LogPosition position() {
+        return log == null ? LogPosition.START : log.position();
+    }
+
+    private void freeze() throws IOException {
+        flusher.freeze(position());
+        memtableOffset = position().offset();
+    }
+
+    private void flushAll() throws IOException {
+        if (head.view().active().weight() > 0) {
+            freeze();
+        }
+        flusher.flush();
+    }
+
+    private void restartLog(WriteAheadLog restarted) throws IOException {
+        flushAll();
+        if (!restarted.isEmpty()) {
+            countSync();
+        }
+        restarted.restart();
+        memtableOffset = position().offset();
+    }
+
+    /** Moves all writes to tables, and deletes the journal's files. */
+    void checkpoint() throws IOException {
+        synchronized (writer) {
+            if (log == null || log.isEmpty()) {
+                flushAll();
+            } else {
+                restartLog(log);
+            }
+        }
+    }
+
+    /** A bulk write adds runs. That pays if it would fill a memtable anyway, if there is little to merge with, or if merges wait. */
+    @Override
+    public @Nullable BulkWrite startBulkWrite(long bytes) {
+        boolean pays = DiskThreshold.BULK_WRITE_BYTES.isReachedBy(bytes)
+                && (bytes >= options.memtableLimit() || merges.isDeferred() || bytes >= sizeBytes());
+        return pays ? new SortedBulkWrite(this, tables, catalog, maintenance) : null;
+    }
+
+    /** Runs a part of a bulk write, once all earlier writes are in older tables. */
+    void bypassMemtable(Work work) {
+        synchronized (writer) {
+            change(() -> {
+                catalog.resolveDoubt();
+                merges.catchUp();
+                flushAll();
+                work.run();
+            });
+        }
+    }
+
+    @Override
+    public void deferMerges(boolean isDeferred) {
+        merges.setDeferred(isDeferred);
+        maintenance.scheduleMerge();
+    }
+
+    @Override
+    public void sync() {
+        change(() -> {
+            if (hasFailed) {
+                catalog.resolveDoubt();
+            }
+            if (log != null && !log.sync()) {
+                synchronized (writer) {
+                    head.checkOpen();
+                    checkpoint();
+                }
+            }
+        });
+    }
+
+    private void change(Work work) {
+        head.checkOpen();
+        Throwable earlier = defect;
+        if (earlier instanceof IbidException damage) {
+            throw new IbidException(damage.code(), String.valueOf(damage.getMessage()), damage);
+        }
+        if (earlier != null) {
+            throw new PermanentStorageException(
+                    "the store " + folder + " rejects writes until it is reopened, because an earlier write failed: "
+                            + earlier,
+                    earlier);
+        }
+        try {
+            work.run();
+        } catch (IOException cause) {
+            hasFailed = true;
+            throw Failures.of(folder, "write to", cause);
+        } catch (RuntimeException | Error failure) {
+            hasFailed = true;
+            noteIfDefect(failure);
+            throw failure;
+        }
+    }
+
+    /** Runs work whose failure no caller sees, and returns whether it succeeded. */
+    boolean tryInBackground(Work work) {
+        try {
+            work.run();
+            return true;
+        } catch (IOException | RuntimeException | Error failure) {
+            noteIfDefect(failure);
+            options.warnings()
+                    .accept("A flush or merge of the store " + folder + " failed, and "
+                            + (hasDefect() ? "the store rejects writes: " : "will be retried: ") + failure);
+            return false;
+        }
+    }
+
+    private void noteIfDefect(Throwable failure) {
+        boolean mayPass = failure instanceof IOException
+                || (failure instanceof IbidException known && known.code() != ErrorCode.STORE_CORRUPT);
+        if (!mayPass) {
+            defect = failure;
+        }
+    }
+
+    boolean hasDefect() {
+        return defect != null;
+    }
+
+    /** Erases the dead values of all keys. The merge rewrites only the tables into whose range a newer key falls. */
+    @Override
+    public void erase(List<byte[]> keyPrefixes) {
+        maintenance.erase();
+    }
+
+    @Override
+    public long sizeBytes() {
+        head.checkOpen();
+        View view = head.view();
+        return view.version().bytes + view.active().bytes() + view.frozen().bytes();
+    }
+
+    void countSync() {
+        syncsWithoutJournal.incrementAndGet();
+    }
+
+    @Override
+    public long syncs() {
+        return log == null ? 0 : log.syncs() + syncsWithoutJournal.get();
+    }
+
+    @Override
+    public void closeSnapshots() {
+        head.closeSnapshots();
+    }
+
+    /**
+     * Moves all writes to tables, so that the next opening replays nothing. If that fails, they stay in the journal.
+     *
+     * @throws IllegalStateException while snapshots are open; the storage then stays open
+     * @throws IbidException {@code store/backend} if the last writes could not be made durable; the storage is closed all the same
+     */
+    @Override
+    public void close() {
+        if (!head.close()) {
+            return;
+        }
+        maintenance.stop();
+        try {
+            try {
+                finish();
+            } finally {
+                release();
+            }
+        } catch (IOException cause) {
+            throw Failures.of(folder, "flush", cause);
+        }
+    }
+
+    private void finish() throws IOException {
+        if (log == null || hasDefect()) {
+            return;
+        }
+        if (tryInBackground(this::checkpoint)) {
+            tryInBackground(catalog::resolveDoubt);
+            tryInBackground(maintenance::finish);
+        } else if (!hasFailed && !log.sync()) {
+            throw new IOException("an earlier fsync failed");
+        }
+    }
+
+    private void release() throws IOException {
+        synchronized (writer) {
+            try (tables;
+                    merges;
+                    WriteAheadLog closed = log) {
+                flusher.close();
+            }
+        }
+    }
+}

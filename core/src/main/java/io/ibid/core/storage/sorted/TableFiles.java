@@ -1,0 +1,125 @@
+package io.ibid.core.storage.sorted;
+
+import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.file.OpenFile;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Creates, opens and deletes the tables of a store. Thread-safe. */
+final class TableFiles implements AutoCloseable {
+    final Folder folder;
+    final BlockCache cache;
+    final boolean isDurable;
+
+    private final StoreOptions options;
+    private final AtomicLong lastNumber = new AtomicLong();
+    private final Set<Table> open = new LinkedHashSet<>();
+    private final Queue<Table> discarded = new ConcurrentLinkedQueue<>();
+    private final Job deletion;
+
+    TableFiles(Folder folder, StoreOptions options, boolean isDurable) {
+        this.folder = folder;
+        this.options = options;
+        this.isDurable = isDurable;
+        cache = new BlockCache(options);
+        deletion = new Job(options.background(), this::deleteDiscarded);
+    }
+
+    /** Opens the tables that the manifest names. If all are there, deletes the others, which a crash has left. */
+    List<Run> recover(Manifest manifest) throws IOException {
+        Set<TableName> unclaimed = new LinkedHashSet<>(TableName.in(folder));
+        lastNumber.set(unclaimed.stream().mapToLong(TableName::number).reduce(manifest.lastTable(), Math::max));
+        List<Run> runs = new ArrayList<>();
+        for (Run.Descriptor run : manifest.runs()) {
+            List<Table> tables = new ArrayList<>();
+            for (Table.Descriptor table : run.tables()) {
+                if (!unclaimed.remove(table.name())) {
+                    throw Failures.damaged(folder, table.name().file(), "is missing");
+                }
+                tables.add(open(table));
+            }
+            runs.add(new Run(run.floor(), tables));
+        }
+        for (TableName orphan : unclaimed) {
+            folder.delete(orphan.file());
+        }
+        return runs;
+    }
+
+    private Table open(Table.Descriptor descriptor) throws IOException {
+        String name = descriptor.name().file();
+        OpenFile file = folder.open(name);
+        try {
+            Table table = new Table(this, descriptor, file, options.cipher().forFile(name, descriptor.salt()));
+            table.checkSalt();
+            return register(table);
+        } catch (RuntimeException cause) {
+            file.close();
+            throw cause;
+        }
+    }
+
+    /** Starts a table of new writes. */
+    TableWriter create() throws IOException {
+        long number = lastNumber.incrementAndGet();
+        return new TableWriter(this, new TableName(number, number), options.cipher());
+    }
+
+    /** Starts the output of a merge. */
+    TableWriter create(long recency) throws IOException {
+        return new TableWriter(this, new TableName(recency, lastNumber.incrementAndGet()), options.cipher());
+    }
+
+    long lastNumber() {
+        return lastNumber.get();
+    }
+
+    synchronized Table register(Table table) {
+        open.add(table);
+        options.memory().reserve(table.residentBytes());
+        return table;
+    }
+
+    /** Deletes a table soon that no manifest names and no reader uses. Does not block. */
+    void discard(Table table) {
+        discarded.add(table);
+        deletion.schedule(0);
+    }
+
+    synchronized void deleteDiscarded() {
+        for (Table table = discarded.poll(); table != null; table = discarded.poll()) {
+            String file = table.descriptor.name().file();
+            try {
+                if (open.contains(table)) {
+                    close(table);
+                    folder.delete(file);
+                }
+            } catch (IOException cause) {
+                options.warnings()
+                        .accept("Deleting the file " + file + " of the store " + folder
+                                + " failed, and is left to the next opening: " + cause);
+            }
+        }
+    }
+
+    private void close(Table table) throws IOException {
+        open.remove(table);
+        options.memory().release(table.residentBytes());
+        table.close();
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        deletion.cancel();
+        deleteDiscarded();
+        for (Table table : new ArrayList<>(open)) {
+            close(table);
+        }
+    }
+}

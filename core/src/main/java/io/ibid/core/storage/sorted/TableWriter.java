@@ -1,0 +1,156 @@
+package io.ibid.core.storage.sorted;
+
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.EntrySource;
+import io.ibid.core.storage.Memtable;
+import io.ibid.core.storage.file.FileCipher;
+import io.ibid.core.storage.file.OpenFile;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.threshold.TableThreshold;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+
+/** Writes ascending entries to a new {@link Table}. Closing it before {@link #finish} deletes the file. Confined to one thread at a time. */
+final class TableWriter implements AutoCloseable {
+    private static final int BUFFER_BYTES = 64 << 10;
+
+    /** Tables leave this much of the disk to the manifest. */
+    private static final int HEADROOM_BYTES = 64 << 10;
+
+    private final TableFiles files;
+    private final TableName name;
+    private final byte[] salt;
+    private final FileCipher cipher;
+    private final OpenFile file;
+
+    private final BlockBuilder data = new BlockBuilder();
+    private final BlockBuilder index = new BlockBuilder();
+    private final BloomFilter filter = new BloomFilter();
+    private final Encoder partitions = new Encoder(256);
+    private final Encoder buffer = new Encoder(8 << 10);
+
+    private int partitionCount;
+    private long writtenBytes;
+    private long entries;
+    private long tombstones;
+    private byte[] firstKey = {};
+    private byte[] lastKey = {};
+    private boolean isFinished;
+
+    TableWriter(TableFiles files, TableName name, StoreCipher storeCipher) throws IOException {
+        this.files = files;
+        this.name = name;
+        salt = storeCipher.newSalt();
+        cipher = storeCipher.forFile(name.file(), salt);
+        buffer.raw(salt, 0, salt.length);
+        file = files.folder.open(name.file());
+    }
+
+    /** Adds the entry on which the source stands. */
+    void add(byte[] key, EntrySource source) throws IOException {
+        add(
+                key,
+                source.valueArray(),
+                source.valueOffset(),
+                source.isTombstone() ? BlockBuilder.TOMBSTONE : source.valueLength());
+    }
+
+    void add(Batch.Operation operation) throws IOException {
+        if (operation instanceof Batch.Put put) {
+            add(put.key(), put.value(), 0, put.value().length);
+        } else {
+            add(operation.key(), Memtable.TOMBSTONE, 0, BlockBuilder.TOMBSTONE);
+        }
+    }
+
+    private void add(byte[] key, byte[] value, int offset, int length) throws IOException {
+        if (entries == 0) {
+            firstKey = key;
+        } else if (Arrays.compareUnsigned(lastKey, key) >= 0) {
+            throw new AssertionError("the keys of " + name.file() + " do not ascend at entry " + entries);
+        } else if (TableThreshold.TABLE_BLOCK_BYTES.isExceededBy((long) data.bytes() + key.length + length)) {
+            finishBlock();
+            if (TableThreshold.TABLE_PARTITION_BLOCKS.isReachedBy(index.size())
+                    || index.bytes() > BlockBuilder.BYTES_MAX) {
+                finishPartition();
+            }
+        }
+        data.add(key, value, offset, length);
+        filter.add(key);
+        lastKey = key;
+        entries++;
+        tombstones += length == BlockBuilder.TOMBSTONE ? 1 : 0;
+    }
+
+    long bytes() {
+        return writtenBytes + buffer.length();
+    }
+
+    private void finishBlock() throws IOException {
+        long before = entries - data.size();
+        Encoder block = data.finish();
+        Encoder value = append(block.array(), block.length(), true)
+                .encode(new Encoder(24))
+                .number(before);
+        index.add(lastKey, value.array(), 0, value.length());
+    }
+
+    private void finishPartition() throws IOException {
+        int blocks = index.size();
+        Encoder block = index.finish();
+        byte[] bits = filter.finish();
+        partitions.string(lastKey);
+        append(block.array(), block.length(), false).encode(partitions);
+        append(bits, bits.length, false).encode(partitions).number(blocks);
+        partitionCount++;
+    }
+
+    private Frame append(byte[] block, int length, boolean isData) throws IOException {
+        if (buffer.length() + length > BUFFER_BYTES) {
+            writeBuffer();
+        }
+        Frame frame = new Frame(bytes(), Frame.HEADER_BYTES + length + cipher.tagBytes());
+        int at = buffer.extend(frame.length());
+        ByteBuffer.wrap(buffer.array()).putLong(at, frame.header(isData));
+        cipher.seal(frame.offset(), block, length, buffer.array(), at + Frame.HEADER_BYTES);
+        return frame;
+    }
+
+    private void writeBuffer() throws IOException {
+        if (files.folder.freeBytes() < (long) buffer.length() + HEADROOM_BYTES) {
+            throw new IOException("no space left for the file " + name.file());
+        }
+        file.write(writtenBytes, buffer.array(), buffer.length());
+        writtenBytes += buffer.length();
+        buffer.clear();
+    }
+
+    /** Completes and fsyncs the file, which must have an entry. The caller commits or discards the table. */
+    Table finish() throws IOException {
+        finishBlock();
+        finishPartition();
+        Encoder root = new Encoder(256)
+                .string(firstKey)
+                .number(entries)
+                .number(tombstones)
+                .number(partitionCount);
+        root.raw(partitions.array(), 0, partitions.length());
+        Frame frame = append(root.array(), root.length(), false);
+        writeBuffer();
+        if (files.isDurable) {
+            file.force();
+        }
+        Table table = files.register(new Table(files, new Table.Descriptor(name, salt, frame), file, cipher));
+        isFinished = true;
+        return table;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (!isFinished) {
+            file.close();
+            files.folder.delete(name.file());
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** A simulated disk and background, on which the store of sorted files runs as it does in production. */
+@NullMarked
+package io.ibid.simulation.disk;
+
+import org.jspecify.annotations.NullMarked;
