@@ -8,6 +8,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.testkit.Command;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,6 +16,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -116,6 +118,20 @@ final class DirectoryLockTest {
         first.close();
         assertThatThrownBy(() -> DirectoryLock.acquire(folder)).isInstanceOf(IbidException.class);
         second.close();
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void a_dead_owner_whose_id_one_of_our_threads_has_reused_holds_nothing() throws IOException {
+        long thread = Long.parseLong(Files.readSymbolicLink(Path.of("/proc/thread-self"))
+                .getFileName()
+                .toString());
+        assertThat(thread).isNotEqualTo(ProcessHandle.current().pid());
+        Path file = folder.resolve("lock");
+        try (RandomAccessFile ownDescriptor = new RandomAccessFile(file.toFile(), "rw")) {
+            LockOwner.write(ownDescriptor, new LockOwner(thread, ""));
+            assertThat(LockOwner.read(ownDescriptor).stillHolds(file)).isFalse();
+        }
     }
 
     /** What another process says when it tries. */
