@@ -73,11 +73,23 @@ public enum TlsProvider {
 
     private static final String OFFER = "setApplicationProtocols";
     private static final String NEGOTIATED = "getApplicationProtocol";
+    private static final String NEGOTIATING = "getHandshakeApplicationProtocol";
 
     /** The property {@code ibid.systemTls=false} takes the way of an old Android on any runtime. */
     static TlsProvider ofRuntime() {
         boolean hasAlpn = OptionalMethod.find(SSLEngine.class.getName(), NEGOTIATED) != null;
         return hasAlpn && !"false".equals(System.getProperty("ibid.systemTls")) ? SYSTEM : CONSCRYPT;
+    }
+
+    /** The protocol while the handshake still runs. Only a server may ask, since only the JDK tells it. */
+    public static @Nullable String negotiating(SSLSocket socket) {
+        return (String)
+                OptionalMethod.require(SSLSocket.class.getName(), NEGOTIATING).call(socket);
+    }
+
+    public static @Nullable String negotiating(SSLEngine engine) {
+        return (String)
+                OptionalMethod.require(SSLEngine.class.getName(), NEGOTIATING).call(engine);
     }
 
     public abstract SSLContext newContext() throws NoSuchAlgorithmException;

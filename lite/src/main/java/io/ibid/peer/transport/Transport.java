@@ -2,7 +2,6 @@ package io.ibid.peer.transport;
 
 import static io.ibid.core.threshold.TransportThreshold.CONNECT_TIMEOUT_MS;
 
-import io.ibid.core.auth.Grant;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Links;
@@ -154,9 +153,8 @@ public final class Transport implements Links, AutoCloseable {
 
     /** See {@code SyncControl.actAsServer}. */
     public void actAsServer(Authorities authorities, boolean requiresCredentials) {
-        PeerCredential credential = authorities.issue(PeerKey.parse(peerKey), Grant.SERVER);
-        authenticator.actAsServer(new Identity(
-                requiresCredentials ? Identity.Mode.CERTIFIED : Identity.Mode.DEVELOPMENT, credential, true));
+        authenticator.actAsServer(authorities.serverIdentity(
+                PeerKey.parse(peerKey), requiresCredentials ? Identity.Mode.CERTIFIED : Identity.Mode.DEVELOPMENT));
         onIdentityChanged();
     }
 

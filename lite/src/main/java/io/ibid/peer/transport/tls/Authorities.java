@@ -8,7 +8,9 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.CertificateAuthority.HostCertificate;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -119,8 +121,36 @@ public record Authorities(
 
     /** See {@link CertificateAuthority#issue}. The credential holds for peers that trust either authority. */
     public PeerCredential issue(PeerKey peer, Grant grant) {
-        PeerCredential credential = current.issue(peer, grant);
-        return previous == null ? credential : previous.issue(peer, grant, credential);
+        return issue(peer, grant, null);
+    }
+
+    private PeerCredential issue(PeerKey peer, Grant grant, @Nullable PeerKey linkKey) {
+        PeerCredential credential = current.issue(peer, grant, linkKey, null);
+        return previous == null ? credential : previous.issue(peer, grant, linkKey, credential);
+    }
+
+    /**
+     * What the server shows to peers. A rotation cannot replace its peer key, which is its name, and earlier backups hold that key. So from the
+     * first rotation on, the server authenticates with a <em>link key</em> that is never stored. It keeps a certificate of its peer key for
+     * peers of release 0.2.0, which later releases reject.
+     */
+    public Identity serverIdentity(PeerKey server, Identity.Mode mode) {
+        if (generation == 0) {
+            return new Identity(mode, issue(server, Grant.SERVER), true);
+        }
+        KeyPair link;
+        try {
+            link = CertificateAuthority.newKeyPair();
+        } catch (GeneralSecurityException e) {
+            throw new IbidException(
+                    ErrorCode.AUTHENTICATION_FAILED, "cannot create the server's link key: " + e.getMessage(), e);
+        }
+        PeerCredential linked = issue(server, Grant.SERVER, PeerKey.of(PublicPoint.of((ECPublicKey) link.getPublic())));
+        return new Identity(
+                mode,
+                issue(server, Grant.SERVER, server),
+                true,
+                new CertifiedKey(link.getPrivate(), linked.certificate()));
     }
 
     /** See {@link CertificateAuthority#issueForHosts}. The chain also holds for clients that trust only an earlier authority. */

@@ -183,11 +183,14 @@ public final class CertificateAuthority {
      * @throws IbidException {@code validation/invalid} if the grant does not fit into HELLO, or the peer key is not a point of P-256
      */
     public PeerCredential issue(PeerKey peer, Grant grant) {
-        return issue(peer, grant, null);
+        return issue(peer, grant, null, null);
     }
 
-    /** @param successor the same grant from the next authority, whose certificate this one then encloses */
-    PeerCredential issue(PeerKey peer, Grant grant, @Nullable PeerCredential successor) {
+    /**
+     * @param linkKey the key to certify for a server whose peer key no longer proves anything; null for any other peer
+     * @param successor the same grant from the next authority, whose certificate this one then encloses
+     */
+    PeerCredential issue(PeerKey peer, Grant grant, @Nullable PeerKey linkKey, @Nullable PeerCredential successor) {
         byte[] encoded = grant.encode();
         if (encoded.length > Limits.CREDENTIAL_BYTES_MAX) {
             throw new IbidException(
@@ -195,7 +198,8 @@ public final class CertificateAuthority {
                     "cannot issue a certificate: user id, permissions and identityServiceMetadata take "
                             + encoded.length + " bytes, and at most " + Limits.CREDENTIAL_BYTES_MAX + " are allowed");
         }
-        ECPublicKey key = PublicPoint.key(peer.bytes(), (ECPublicKey) certificate.getPublicKey());
+        ECPublicKey key =
+                PublicPoint.key((linkKey == null ? peer : linkKey).bytes(), (ECPublicKey) certificate.getPublicKey());
         Instant from = Instant.ofEpochMilli(grant.issuedAtMs());
         Instant until = Instant.ofEpochMilli(Math.min(grant.expiresAtMs(), NEVER.toEpochMilli()));
         byte[] subject = CertificateBuilder.name(databaseId, peer.toString());
@@ -207,6 +211,9 @@ public final class CertificateAuthority {
                             PeerCredential.GRANT_HASH_OID,
                             Der.element(Der.OCTET_STRING, Sha256.digest().digest(encoded)))
                     .extension(PeerCredential.ATTESTATION_OID, Der.element(Der.OCTET_STRING, attestation));
+            if (linkKey != null) {
+                builder.extension(PeerCredential.RETIRED_KEY_OID, Der.element(Der.OCTET_STRING, peer.bytes()));
+            }
             if (successor != null) {
                 builder.extension(
                         PeerCredential.SUCCESSOR_OID, successor.certificate().getEncoded());

@@ -10,23 +10,21 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Presents the device key in one TLS handshake, with a certificate that is chosen once the application protocol is negotiated. */
+/** Presents a P-256 key and its certificate in one TLS handshake. They are chosen once the application protocol is negotiated. */
 final class HandshakeKey extends X509ExtendedKeyManager {
     private static final String ALIAS = "device";
 
-    private final PrivateKey key;
-    private final Supplier<@Nullable X509Certificate> certificate;
+    private final Supplier<@Nullable CertifiedKey> own;
 
-    /** @param certificate gives null if this peer has none, which fails the handshake */
-    HandshakeKey(PrivateKey key, Supplier<@Nullable X509Certificate> certificate) {
-        this.key = key;
-        this.certificate = certificate;
+    /** @param own gives null if this peer has none, which fails the handshake */
+    HandshakeKey(Supplier<@Nullable CertifiedKey> own) {
+        this.own = own;
     }
 
     @Override
     public @Nullable String chooseClientAlias(
             String[] keyTypes, Principal @Nullable [] issuers, @Nullable Socket socket) {
-        return Arrays.asList(keyTypes).contains(key.getAlgorithm()) && certificate.get() != null ? ALIAS : null;
+        return Arrays.asList(keyTypes).contains("EC") && own.get() != null ? ALIAS : null;
     }
 
     @Override
@@ -58,12 +56,13 @@ final class HandshakeKey extends X509ExtendedKeyManager {
 
     @Override
     public X509Certificate @Nullable [] getCertificateChain(String alias) {
-        X509Certificate chosen = certificate.get();
-        return chosen == null ? null : new X509Certificate[] {chosen};
+        CertifiedKey chosen = own.get();
+        return chosen == null ? null : new X509Certificate[] {chosen.certificate()};
     }
 
     @Override
-    public PrivateKey getPrivateKey(String alias) {
-        return key;
+    public @Nullable PrivateKey getPrivateKey(String alias) {
+        CertifiedKey chosen = own.get();
+        return chosen == null ? null : chosen.key();
     }
 }

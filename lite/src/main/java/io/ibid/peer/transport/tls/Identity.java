@@ -7,8 +7,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param credential the newest one, even if it is no longer valid
  * @param isValid whether there is a credential that has not expired and that the server has not rejected
+ * @param linkKey of a server that has rotated its CA, and otherwise null; see {@link Authorities#serverIdentity}
  */
-public record Identity(Mode mode, @Nullable PeerCredential credential, boolean isValid) {
+public record Identity(
+        Mode mode,
+        @Nullable PeerCredential credential,
+        boolean isValid,
+        @Nullable CertifiedKey linkKey) {
     public static final Identity ANONYMOUS = new Identity(Mode.ANONYMOUS, null, false);
 
     public enum Mode {
@@ -18,6 +23,10 @@ public record Identity(Mode mode, @Nullable PeerCredential credential, boolean i
         DEVELOPMENT,
         /** The server has a provider, or may have one. Every peer needs a certificate. */
         CERTIFIED
+    }
+
+    public Identity(Mode mode, @Nullable PeerCredential credential, boolean isValid) {
+        this(mode, credential, isValid, null);
     }
 
     public boolean allowsPlainTcp(boolean isLoopback) {

@@ -40,6 +40,9 @@ public record PeerCredential(
     /** The certificate extension with the certificate of the {@link #successor}. */
     static final String SUCCESSOR_OID = GRANT_HASH_OID + ".2";
 
+    /** The certificate extension with a peer key that names a server but no longer authenticates it; see {@link Authorities#serverIdentity}. */
+    static final String RETIRED_KEY_OID = GRANT_HASH_OID + ".3";
+
     /** These extensions are octet strings, whose content follows a tag and a length. */
     private static final int CONTENT_OFFSET = 2;
 
@@ -51,9 +54,27 @@ public record PeerCredential(
      * Returns the remote peer's certificate, or the one that it encloses: the first that a CA of this credential has signed. Only that one
      * proves a grant.
      *
-     * @throws CertificateException if there is none
+     * @throws CertificateException if there is none, or if it certifies a retired key
      */
     X509Certificate verify(X509Certificate remote) throws CertificateException {
+        X509Certificate trusted = trustedIn(remote);
+        if (CertificateExtensions.find(trusted, RETIRED_KEY_OID) != null
+                && Arrays.equals(peerKeyOf(trusted), PublicPoint.of((ECPublicKey) trusted.getPublicKey()))) {
+            throw new CertificateException(
+                    "the remote peer poses as the server, with a key from before the server's key rotation");
+        }
+        return trusted;
+    }
+
+    /** The name of the holder of a certificate that {@link #verify} has returned. */
+    static byte[] peerKeyOf(X509Certificate verified) {
+        byte[] retired = CertificateExtensions.find(verified, RETIRED_KEY_OID);
+        return retired == null || retired.length < CONTENT_OFFSET
+                ? PublicPoint.of((ECPublicKey) verified.getPublicKey())
+                : Arrays.copyOfRange(retired, CONTENT_OFFSET, retired.length);
+    }
+
+    private X509Certificate trustedIn(X509Certificate remote) throws CertificateException {
         if (trustsIssuerOf(remote)) {
             return remote;
         }

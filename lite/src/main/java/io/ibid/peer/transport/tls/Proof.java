@@ -16,6 +16,7 @@ import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** What a TCP or TLS connection proves about the remote peer. It turns that peer's HELLO into a grant. */
@@ -53,7 +54,7 @@ public sealed interface Proof {
     record BySharedKey(X509Certificate remote) implements Proof {
         @Override
         public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
-            requireKey(remote, peerKey);
+            requireKey(PublicPoint.of((ECPublicKey) remote.getPublicKey()), peerKey);
             return Grant.unrestricted(isBelievedServer);
         }
 
@@ -88,7 +89,7 @@ public sealed interface Proof {
         /** The handshake has proved that the remote peer owns its key, so any certificate of our CA for that key is its own. */
         @Override
         public Grant authenticate(byte[] peerKey, boolean isBelievedServer, byte[] credential) {
-            requireKey(remote, peerKey);
+            requireKey(PeerCredential.peerKeyOf(remote), peerKey);
             if (credential.length == 0 || credential[0] != SEQUENCE) {
                 return grantOf(remote, peerKey, credential);
             }
@@ -144,13 +145,16 @@ public sealed interface Proof {
             if (present != null && !present.authorityKeys().containsAll(own.authorityKeys())) {
                 return "this peer no longer trusts a CA that it trusted when the connection began";
             }
+            if (!Objects.equals(now.linkKey(), local.linkKey())) {
+                return "this server has a new link key";
+            }
             // A certificate that was invalid from the start is rejected at HELLO, which tells the remote peer why.
             return local.isValid() ? now.defect() : null;
         }
     }
 
-    private static void requireKey(X509Certificate certificate, byte[] peerKey) {
-        if (!Arrays.equals(PublicPoint.of((ECPublicKey) certificate.getPublicKey()), peerKey)) {
+    private static void requireKey(byte[] certified, byte[] peerKey) {
+        if (!Arrays.equals(certified, peerKey)) {
             throw rejected("the peer key in HELLO does not match the certificate of the connection");
         }
     }

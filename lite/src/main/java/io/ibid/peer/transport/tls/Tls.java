@@ -25,6 +25,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -47,6 +48,10 @@ public final class Tls {
     private static final String[] VERSIONS = {"TLSv1.3"};
     private static final String BY_SHARED_KEY = "ibid-shared-key";
     private static final String BY_LOGIN = "ibid-login";
+
+    /** The same between peers that know {@linkplain Authorities#serverIdentity link keys}. */
+    private static final String BY_LOGIN_2 = "ibid-login-2";
+
     private static final byte[] UNEXPECTED_MESSAGE_ALERT = {21, 3, 3, 0, 2, 2, 10};
 
     private final KeyPair device;
@@ -91,6 +96,9 @@ public final class Tls {
         private final SSLContext context;
         private boolean isLoginNegotiated;
 
+        /** The protocol of a handshake by login. A dialler must ask its socket, and only a server needs to. */
+        private Supplier<@Nullable String> loginProtocol = () -> null;
+
         /** The remote certificate that a trusted CA has signed; null until a handshake by login has verified one. */
         private @Nullable X509Certificate verified;
 
@@ -104,7 +112,7 @@ public final class Tls {
             try {
                 this.context = provider.newContext();
                 context.init(
-                        new KeyManager[] {new HandshakeKey(device.getPrivate(), this::ownCertificate)},
+                        new KeyManager[] {new HandshakeKey(this::ownKey)},
                         new TrustManager[] {new PeerTrust(this::verify)},
                         null);
             } catch (GeneralSecurityException e) {
@@ -137,10 +145,14 @@ public final class Tls {
             parameters.setNeedClientAuth(!isDialler);
             socket.setSSLParameters(parameters);
             if (isLoginNegotiated) {
-                provider.offer(socket, BY_LOGIN);
+                provider.offer(socket, Objects.requireNonNull(loginProtocol.get()));
             } else if (isDialler && credential != null) {
+                loginProtocol = () -> TlsProvider.negotiating(socket);
                 provider.offer(
-                        socket, group == null ? new String[] {BY_LOGIN} : new String[] {BY_SHARED_KEY, BY_LOGIN});
+                        socket,
+                        group == null
+                                ? new String[] {BY_LOGIN_2, BY_LOGIN}
+                                : new String[] {BY_SHARED_KEY, BY_LOGIN_2, BY_LOGIN});
             }
             socket.startHandshake();
             return socket;
@@ -166,7 +178,9 @@ public final class Tls {
                 throw new SSLException("the first bytes are not a TLS handshake");
             }
             boolean bothHaveSharedKey = group != null && offered.contains(BY_SHARED_KEY);
-            isLoginNegotiated = credential != null && offered.contains(BY_LOGIN) && !bothHaveSharedKey;
+            String protocol = offered.contains(BY_LOGIN_2) ? BY_LOGIN_2 : BY_LOGIN;
+            loginProtocol = () -> protocol;
+            isLoginNegotiated = credential != null && offered.contains(protocol) && !bothHaveSharedKey;
             return new SequenceInputStream(new ByteArrayInputStream(received), input);
         }
 
@@ -175,12 +189,15 @@ public final class Tls {
             return isLoginNegotiated ? null : group;
         }
 
-        private @Nullable X509Certificate ownCertificate() {
+        private @Nullable CertifiedKey ownKey() {
             Group chosen = chosenGroup();
             if (chosen != null) {
-                return chosen.certificate();
+                return new CertifiedKey(device.getPrivate(), chosen.certificate());
             }
-            return credential == null ? null : credential.certificate();
+            if (identity.linkKey() != null && !BY_LOGIN.equals(loginProtocol.get())) {
+                return identity.linkKey();
+            }
+            return credential == null ? null : new CertifiedKey(device.getPrivate(), credential.certificate());
         }
 
         private void verify(X509Certificate remote) throws CertificateException {

@@ -11,7 +11,6 @@ import io.ibid.peer.transport.stream.NetworkErrors;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
-import java.security.PrivateKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
@@ -37,7 +36,7 @@ final class TunnelSession implements TunnelSecurity.Session {
      *
      * @param protocol its name in ALPN
      */
-    record Trust(String protocol, X509Certificate own, Verifier verifier) {}
+    record Trust(String protocol, CertifiedKey own, Verifier verifier) {}
 
     /** Checks the issuer of the remote peer's certificate, and returns what the certificate proves. */
     @FunctionalInterface
@@ -62,13 +61,13 @@ final class TunnelSession implements TunnelSecurity.Session {
     private boolean hasHandshakeEnded;
 
     /** @param responder the peer that this side connects to; null on the side that accepts */
-    TunnelSession(PrivateKey key, List<Trust> trusts, @Nullable PeerKey responder) {
+    TunnelSession(List<Trust> trusts, @Nullable PeerKey responder) {
         this.trusts = trusts;
         this.responder = responder;
         try {
             SSLContext context = provider.newContext();
             context.init(
-                    new KeyManager[] {new HandshakeKey(key, this::ownCertificate)},
+                    new KeyManager[] {new HandshakeKey(this::ownKey)},
                     new TrustManager[] {new PeerTrust(this::verify)},
                     null);
             this.engine = context.createSSLEngine();
@@ -106,34 +105,49 @@ final class TunnelSession implements TunnelSecurity.Session {
         return true;
     }
 
-    private @Nullable X509Certificate ownCertificate() {
+    private @Nullable CertifiedKey ownKey() {
         return chosen == null ? null : chosen.own();
     }
 
     /** Runs before the last flight of the handshake leaves, so that a relay cannot splice this tunnel into a link. */
     private void requireProtocol() throws SSLException {
-        if (chosen == null || !chosen.protocol().equals(provider.negotiated(engine))) {
+        String protocol = provider.negotiated(engine);
+        if (trusts.stream()
+                .noneMatch(
+                        each -> each.protocol().equals(protocol) && each.own().equals(ownKey()))) {
             throw new SSLException(NO_TUNNEL);
         }
     }
 
     private void verify(X509Certificate certificate) throws CertificateException {
-        Trust trust = chosen != null
-                ? chosen
-                : trusts.stream()
-                        .filter(each -> PeerCredential.isOfLogin(each.own()) == PeerCredential.isOfLogin(certificate))
-                        .findFirst()
-                        .orElseThrow(() -> new CertificateException(NO_TUNNEL));
+        Trust trust = chosen != null ? chosen : chosenByResponder(certificate);
         chosen = trust;
-        byte[] key = PublicPoint.of((ECPublicKey) certificate.getPublicKey());
-        if (responder != null && !Arrays.equals(key, responder.bytes())) {
-            throw new CertificateException("another peer answered in place of " + responder);
-        }
+        Proof proof;
         try {
-            remote = new Remote(key, trust.verifier().verify(certificate));
+            proof = trust.verifier().verify(certificate);
         } catch (GeneralSecurityException e) {
             throw new CertificateException("the remote peer has another shared key, or a login of another server", e);
         }
+        byte[] key = proof instanceof Proof.ByCertificate login
+                ? PeerCredential.peerKeyOf(login.remote())
+                : PublicPoint.of((ECPublicKey) certificate.getPublicKey());
+        if (responder != null && !Arrays.equals(key, responder.bytes())) {
+            throw new CertificateException("another peer answered in place of " + responder);
+        }
+        remote = new Remote(key, proof);
+    }
+
+    /** Conscrypt does not tell the protocol yet. Only a server with a link key needs to know, since it has two certificates of a kind. */
+    private Trust chosenByResponder(X509Certificate certificate) throws CertificateException {
+        List<Trust> ofKind = trusts.stream()
+                .filter(each ->
+                        PeerCredential.isOfLogin(each.own().certificate()) == PeerCredential.isOfLogin(certificate))
+                .toList();
+        boolean isAmbiguous = ofKind.stream().map(Trust::own).distinct().count() > 1;
+        return ofKind.stream()
+                .filter(each -> !isAmbiguous || each.protocol().equals(TlsProvider.negotiating(engine)))
+                .findFirst()
+                .orElseThrow(() -> new CertificateException(NO_TUNNEL));
     }
 
     @Override

@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class TunnelTls implements TunnelSecurity {
     private static final String BY_SHARED_KEY = "ibid-tunnel-shared-key";
     private static final String BY_LOGIN = "ibid-tunnel-login";
+    private static final String BY_LOGIN_2 = "ibid-tunnel-login-2";
     private static final String BY_DEVICE_KEY = "ibid-tunnel-device-key";
 
     private final KeyPair device;
@@ -43,13 +44,13 @@ public final class TunnelTls implements TunnelSecurity {
 
     @Override
     public Session connect(PeerKey responder) {
-        return new TunnelSession(device.getPrivate(), trusts(identity.get(), true), responder);
+        return new TunnelSession(trusts(identity.get(), true), responder);
     }
 
     @Override
     public Session accept(boolean isOnDialledLink) {
         Identity now = identity.get();
-        return new TunnelSession(device.getPrivate(), trusts(now, isOnDialledLink && now.credential() == null), null);
+        return new TunnelSession(trusts(now, isOnDialledLink && now.credential() == null), null);
     }
 
     /** In order of preference. */
@@ -59,24 +60,29 @@ public final class TunnelTls implements TunnelSecurity {
         List<Trust> trusts = new ArrayList<>();
         if (shared != null) {
             PublicKey issuer = shared.publicKey();
-            trusts.add(new Trust(BY_SHARED_KEY, certificate(), remote -> {
+            trusts.add(new Trust(BY_SHARED_KEY, ofDevice(certificate()), remote -> {
                 remote.verify(issuer);
                 return new Proof.BySharedKey(remote);
             }));
         }
         if (credential != null && (shared == null || isCertified)) {
-            trusts.add(new Trust(
-                    BY_LOGIN,
-                    credential.certificate(),
-                    remote -> new Proof.ByCertificate(credential.verify(remote), credential, now)));
+            TunnelSession.Verifier verifier =
+                    remote -> new Proof.ByCertificate(credential.verify(remote), credential, now);
+            CertifiedKey own = ofDevice(credential.certificate());
+            trusts.add(new Trust(BY_LOGIN_2, now.linkKey() == null ? own : now.linkKey(), verifier));
+            trusts.add(new Trust(BY_LOGIN, own, verifier));
         }
         if (shared == null && !isCertified && allowsDeviceKey) {
-            trusts.add(new Trust(BY_DEVICE_KEY, certificate(), remote -> new Proof.None()));
+            trusts.add(new Trust(BY_DEVICE_KEY, ofDevice(certificate()), remote -> new Proof.None()));
         }
         if (trusts.isEmpty()) {
             throw new IbidException(ErrorCode.TRANSPORT_IDENTITY_REQUIRED, String.valueOf(now.defect()));
         }
         return trusts;
+    }
+
+    private CertifiedKey ofDevice(X509Certificate certified) {
+        return new CertifiedKey(device.getPrivate(), certified);
     }
 
     private synchronized X509Certificate certificate() {

@@ -61,11 +61,11 @@ class AuthoritiesTest {
         PeerCredential genuine = after.issue(device, Grant.UNRESTRICTED);
         PeerCredential verifier = login(after);
 
-        PeerCredential widened = before.current().issue(device, Grant.SERVER, genuine);
+        PeerCredential widened = before.current().issue(device, Grant.SERVER, null, genuine);
         assertThat(PeerCredential.certifies(verifier.verify(widened.certificate()), Grant.SERVER.encode()))
                 .isFalse();
 
-        PeerCredential borrowed = before.current().issue(newDevice(), Grant.UNRESTRICTED, genuine);
+        PeerCredential borrowed = before.current().issue(newDevice(), Grant.UNRESTRICTED, null, genuine);
         assertThatThrownBy(() -> verifier.verify(borrowed.certificate())).hasMessageContaining("another peer");
     }
 }
