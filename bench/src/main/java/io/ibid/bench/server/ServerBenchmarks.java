@@ -25,6 +25,7 @@ public final class ServerBenchmarks {
                 new ReadsBenchmark("server/reads", 10_000, TURN),
                 new WritesBenchmark("server/writes", TURN),
                 new NeighbourBenchmark("server/neighbour", 1_024, true, Duration.ofSeconds(2)),
+                new FloodBenchmark("server/flood", 4, 256, Duration.ofSeconds(1)),
                 new IdleDevicesBenchmark("server/idle-devices", 10_000, IDLE),
                 new UnconcernedBenchmark("fanout/unconcerned", Filter.CONDITION, 30, 300, 10_000, KEEPALIVE),
                 new UnconcernedBenchmark("fanout/unpermitted", Filter.PERMISSIONS, 30, 300, 10_000, KEEPALIVE),

@@ -148,4 +148,12 @@ final class ServerBenchmarksTest {
         assertThat(one).extracting(Measurement::bench).containsExactly("one", "one-40");
         assertThat(one).allSatisfy(line -> assertThat(line.ratio()).isPositive().isFinite());
     }
+
+    @Test
+    @Tag("long")
+    void a_tenant_is_served_beside_a_flood() throws IOException, InterruptedException {
+        assertThat(new FloodBenchmark("flood", 2, 16, TURN).run(Settings.trial(folder)))
+                .singleElement()
+                .satisfies(line -> assertThat(line.ratio()).isPositive().isFinite());
+    }
 }

@@ -112,6 +112,7 @@ public final class ClientShare implements ResourceShare {
         private final FairShare.Claim running = newClaim(Resource.RUNNING_STATEMENTS);
         private final FairShare.Claim undurable = newClaim(Resource.WAITING_STATEMENTS);
         private Lease waiting = () -> {};
+        private Lease starting = () -> {};
 
         private Worker() {}
 
@@ -120,16 +121,28 @@ public final class ClientShare implements ResourceShare {
          *
          * @throws Refusal if too many statements wait
          */
-        public void request(Runnable start) {
+        public void request(Runnable start) throws InterruptedException {
+            starting = admission.processors.awaitStart(client);
             if (!HTTP_RUNNING_STATEMENTS.observe(!running.tryGrow(1))) {
-                start.run();
+                try {
+                    start.run();
+                } catch (RuntimeException | Error e) { // no thread could be created
+                    close();
+                    throw e;
+                }
                 return;
             }
+            starting.close();
             waiting = take(Resource.WAITING_STATEMENTS);
             running.growLater(1, () -> {
                 waiting.close();
                 start.run();
             });
+        }
+
+        /** Called by the worker's thread before it runs the statement. */
+        public void onStarted() {
+            starting.close();
         }
 
         /** The share for the statement that this worker runs. */
@@ -156,6 +169,7 @@ public final class ClientShare implements ResourceShare {
 
         @Override
         public void close() {
+            starting.close();
             undurable.close();
             running.close();
         }
@@ -236,7 +250,7 @@ public final class ClientShare implements ResourceShare {
 
     @Override
     public Turn beginWrite() {
-        admission.processors.onActivity(client);
+        admission.processors.onWrite(client);
         return database == null || client.kind() != Client.Kind.RESTRICTED
                 ? Turn.FREE
                 : database.writeTurns.begin(

@@ -14,7 +14,9 @@ import org.jspecify.annotations.Nullable;
  * Shares the processors among long reads. A read runs freely for one time slice, which is enough for most. For each further slice it waits in
  * a {@link FairQueue}, so a database with thirty slow reads gets no more than its neighbour with one.
  *
- * <p>While several credentials are active, slices are short, and one processor is left to short statements, writes and sync. Thread-safe.
+ * <p>While several credentials are active, slices are short, and one processor is left to short statements, writes and sync. That alone does
+ * not keep those fast: the operating system often wakes one of their threads on the busy processor, where it would wait for the rest of a
+ * slice. So beside the short statements of other credentials, a long read also pauses briefly after each <em>burst</em>. Thread-safe.
  */
 final class ProcessorTurns {
     /** For so long after the statements of two credentials, the server counts as contended. */
@@ -23,17 +25,40 @@ final class ProcessorTurns {
     /** A read that has not come back from its slice for so long is blocked, and no longer counts as running. */
     private static final long BLOCKED_NS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    private static final long BURST_NS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
+
+    /** For so long after a short statement, the long reads of other credentials run in bursts. */
+    private static final long BURSTS_AFTER_SHORT_NS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private record Activity(Client client, long atNs) {
+        boolean isOfOtherThan(Client other, long sinceNs) {
+            return atNs - sinceNs > 0 && !client.equals(other);
+        }
+    }
+
     private final int processors;
+    private final StartQueue starts;
     private final FairQueue<Read> waiting = new FairQueue<>();
     private final List<Read> running = new ArrayList<>();
 
     // A race between these only misjudges the contention for a moment.
-    private volatile @Nullable Client lastClient;
-    private volatile long lastActiveNs;
+    private volatile @Nullable Activity lastActivity;
+    private volatile @Nullable Activity lastShortStatement;
     private volatile long contendedUntilNs = System.nanoTime();
 
     ProcessorTurns(int processors) {
         this.processors = processors;
+        this.starts = new StartQueue(Math.max(1, processors - 1));
+    }
+
+    /** See {@link StartQueue}. A lone credential does not wait. */
+    Lease awaitStart(Client client) throws InterruptedException {
+        return isContended(onActivity(client)) ? starts.await(client) : () -> {};
+    }
+
+    void onWrite(Client client) {
+        lastShortStatement = new Activity(client, onActivity(client));
     }
 
     ResourceShare.Turn beginRead(Client client) {
@@ -41,14 +66,13 @@ final class ProcessorTurns {
     }
 
     /** Returns the time. */
-    long onActivity(Client client) {
+    private long onActivity(Client client) {
         long now = System.nanoTime();
-        Client last = lastClient;
-        if (last != null && !last.equals(client) && now - lastActiveNs < CONTENTION_NS) {
+        Activity last = lastActivity;
+        if (last != null && last.isOfOtherThan(client, now - CONTENTION_NS)) {
             contendedUntilNs = now + CONTENTION_NS;
         }
-        lastClient = client;
-        lastActiveNs = now;
+        lastActivity = new Activity(client, now);
         return now;
     }
 
@@ -73,6 +97,8 @@ final class ProcessorTurns {
     }
 
     private enum Phase {
+        /** Has seen only a few rows. */
+        BEGUN,
         FIRST_SLICE,
         WAITING,
         /** Its thread has yet to wake up. */
@@ -83,8 +109,9 @@ final class ProcessorTurns {
 
     private final class Read implements ResourceShare.Turn {
         private final Client client;
-        private volatile Phase phase = Phase.FIRST_SLICE;
+        private volatile Phase phase = Phase.BEGUN;
         private long sliceBeganNs;
+        private long burstEndsNs;
 
         // Guarded by the enclosing instance.
         private @Nullable Thread thread;
@@ -100,8 +127,13 @@ final class ProcessorTurns {
             if (phase == Phase.ENDED) {
                 return true;
             }
+            if (phase == Phase.BEGUN) {
+                beginFirstSlice();
+            }
             if (phase == Phase.FIRST_SLICE || phase == Phase.LATER_SLICE) {
-                if (!isSliceOver()) {
+                long now = System.nanoTime();
+                if (!isSliceOver(now)) {
+                    pauseAfterBurst(now);
                     return true;
                 }
                 yieldProcessor();
@@ -117,11 +149,37 @@ final class ProcessorTurns {
             }
             phase = Phase.LATER_SLICE;
             sliceBeganNs = System.nanoTime();
+            burstEndsNs = sliceBeganNs + BURST_NS;
             return true;
         }
 
-        private boolean isSliceOver() {
-            long now = System.nanoTime();
+        /** A credential whose reads wait gets no free slice, or a flood of reads of one slice each would take all processors. */
+        private void beginFirstSlice() {
+            phase = Phase.FIRST_SLICE;
+            if (isContended(sliceBeganNs)) {
+                synchronized (ProcessorTurns.this) {
+                    if (waiting.hasWaiter(client)) {
+                        yieldProcessor();
+                    }
+                }
+            }
+        }
+
+        /** A burst is no shorter than the pause before it, so that a read still advances where timers are coarse. */
+        private void pauseAfterBurst(long now) {
+            if (phase != Phase.LATER_SLICE || now - burstEndsNs < 0) {
+                return;
+            }
+            Activity last = lastShortStatement;
+            if (last != null && last.isOfOtherThan(client, now - BURSTS_AFTER_SHORT_NS)) {
+                LockSupport.parkNanos(this, PAUSE_NS);
+                long pausedNs = System.nanoTime() - now;
+                burstEndsNs = now + pausedNs + Math.max(BURST_NS, pausedNs);
+                sliceBeganNs += pausedNs;
+            }
+        }
+
+        private boolean isSliceOver(long now) {
             return (isContended(now) ? CONTENDED_TIME_SLICE_MS : TIME_SLICE_MS)
                     .isReachedBy(TimeUnit.NANOSECONDS.toMillis(now - sliceBeganNs));
         }
@@ -139,7 +197,8 @@ final class ProcessorTurns {
 
         @Override
         public void close() {
-            if (phase == Phase.FIRST_SLICE) {
+            if (phase == Phase.BEGUN || phase == Phase.FIRST_SLICE) {
+                lastShortStatement = new Activity(client, sliceBeganNs);
                 phase = Phase.ENDED;
                 return;
             }

@@ -16,6 +16,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -30,8 +31,8 @@ final class LiveAnswers implements AutoCloseable {
 
     private final OpenDatabase database;
     private final StatementRunner runner;
-    /** Holds at most one result, or one failure. */
-    private final BlockingQueue<Answer> ready = new LinkedBlockingQueue<>();
+    /** Holds at most one result, or one failure. An empty element only ends a {@link #poll}. */
+    private final BlockingQueue<Optional<Answer>> ready = new LinkedBlockingQueue<>();
 
     private @Nullable Observer observer;
     private volatile Runnable next = () -> {};
@@ -94,7 +95,7 @@ final class LiveAnswers implements AutoCloseable {
         if (closed) {
             answer.close();
         } else {
-            ready.add(answer);
+            ready.add(Optional.of(answer));
         }
     }
 
@@ -102,14 +103,22 @@ final class LiveAnswers implements AutoCloseable {
     private synchronized void fail(Throwable cause) {
         if (!closed) {
             closed = true;
-            ready.add(Answer.failed(QueryType.SELECT, Failure.of(cause, Deadline.ofRequest())));
+            ready.add(Optional.of(Answer.failed(QueryType.SELECT, Failure.of(cause, Deadline.ofRequest()))));
         }
     }
 
     /** The next answer, which the caller closes; null if there is none in time. */
     @Nullable
     Answer poll(long timeoutMs) throws InterruptedException {
-        return ready.poll(timeoutMs, TimeUnit.MILLISECONDS);
+        Optional<Answer> answer = ready.poll(timeoutMs, TimeUnit.MILLISECONDS);
+        return answer == null ? null : answer.orElse(null);
+    }
+
+    /** Makes the current or the next {@link #poll} return at once. */
+    void wake() {
+        if (ready.isEmpty()) {
+            ready.add(Optional.empty());
+        }
     }
 
     /** Called when an answer has been sent. */
@@ -123,8 +132,8 @@ final class LiveAnswers implements AutoCloseable {
         if (observer != null) {
             observer.close();
         }
-        for (Answer unsent = ready.poll(); unsent != null; unsent = ready.poll()) {
-            unsent.close();
+        for (Optional<Answer> unsent = ready.poll(); unsent != null; unsent = ready.poll()) {
+            unsent.ifPresent(Answer::close);
         }
     }
 

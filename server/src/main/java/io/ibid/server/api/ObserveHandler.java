@@ -8,18 +8,24 @@ import io.ibid.server.admission.Lease;
 import io.ibid.server.admission.Resource;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.ClientGoneException;
+import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.EventStream;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.routing.Exchange;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.StampedLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Streams the results of a live query as server-sent events, in the connection's thread. An open stream takes no thread of the pool. */
 public final class ObserveHandler implements AutoCloseable {
-    /** How often an idle stream checks its client, its credential, its database and the server. */
+    /** How often the clients, credentials and databases of the streams are checked. */
     private static final long CHECK_EVERY_MS = 250;
 
     private final StatementRequests requests;
@@ -27,6 +33,10 @@ public final class ObserveHandler implements AutoCloseable {
     /** Streams hold it shared, so that {@link #close} can wait for them. */
     private final StampedLock open = new StampedLock();
 
+    /** Whether each stream must end. One thread checks them all, since a timer in each of a thousand idle streams delays other requests. */
+    private final Map<LiveAnswers, BooleanSupplier> streams = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean isChecking = new AtomicBoolean();
     private volatile boolean stopping;
 
     public ObserveHandler(StatementRequests requests) {
@@ -40,7 +50,12 @@ public final class ObserveHandler implements AutoCloseable {
                 LiveAnswers answers = new LiveAnswers(exchange.database().open(), requests.runner());
                 Answer first = requests.run(exchange, exchange.isStrict(), Format.JSON, answers::start)) {
             if (first.status() == 200) {
-                stream(first, answers, exchange);
+                watch(answers, exchange);
+                try {
+                    stream(first, answers, exchange);
+                } finally {
+                    streams.remove(answers);
+                }
             } else {
                 exchange.send(first, Format.JSON);
             }
@@ -49,9 +64,35 @@ public final class ObserveHandler implements AutoCloseable {
         }
     }
 
+    private void watch(LiveAnswers answers, Exchange exchange) {
+        ClientWatch client = exchange.client();
+        client.begin();
+        streams.put(answers, () -> client.isGone() || reasonToEnd(exchange) != null);
+        scheduleCheck();
+    }
+
+    private void scheduleCheck() {
+        if (!streams.isEmpty() && isChecking.compareAndSet(false, true)) {
+            CompletableFuture.delayedExecutor(CHECK_EVERY_MS, TimeUnit.MILLISECONDS, Thread::startVirtualThread)
+                    .execute(this::wakeEndedStreams);
+        }
+    }
+
+    private void wakeEndedStreams() {
+        try {
+            streams.forEach((answers, mustEnd) -> {
+                if (mustEnd.getAsBoolean()) {
+                    answers.wake();
+                }
+            });
+        } finally {
+            isChecking.set(false);
+            scheduleCheck();
+        }
+    }
+
     /** Sends answers until one of them is an error. */
     private void stream(Answer first, LiveAnswers answers, Exchange exchange) throws InterruptedException {
-        exchange.client().begin();
         EventStream events = new EventStream(exchange.response());
         Answer answer = first;
         while (true) {
@@ -69,7 +110,10 @@ public final class ObserveHandler implements AutoCloseable {
 
     private Answer awaitNext(LiveAnswers answers, EventStream events, Exchange exchange) throws InterruptedException {
         while (true) {
-            Answer answer = answers.poll(CHECK_EVERY_MS);
+            if (HTTP_OBSERVE_HEARTBEAT_MS.isReachedBy(events.idleMs())) {
+                events.sendHeartbeat();
+            }
+            Answer answer = answers.poll(HTTP_OBSERVE_HEARTBEAT_MS.value() - events.idleMs());
             // Checked after the wait, so that a result of a commit after a revocation is never sent.
             Failure end = reasonToEnd(exchange);
             if (end != null) {
@@ -83,9 +127,6 @@ public final class ObserveHandler implements AutoCloseable {
             }
             if (exchange.client().isGone()) {
                 throw new ClientGoneException();
-            }
-            if (HTTP_OBSERVE_HEARTBEAT_MS.isReachedBy(events.idleMs())) {
-                events.sendHeartbeat();
             }
         }
     }

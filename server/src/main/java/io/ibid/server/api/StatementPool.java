@@ -147,6 +147,7 @@ public final class StatementPool implements AutoCloseable {
             try {
                 Answer result;
                 try {
+                    worker.onStarted();
                     result = work.apply(this);
                 } finally {
                     closeWorker(next);

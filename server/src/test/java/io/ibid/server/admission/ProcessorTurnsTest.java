@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.statement.ResourceShare.Turn;
+import io.ibid.testkit.Wait;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 final class ProcessorTurnsTest {
@@ -50,5 +52,33 @@ final class ProcessorTurnsTest {
             order.add(next);
         }
         assertThat(order).containsExactly("a1", "b1", "other", "b2", "a2", "a3");
+    }
+
+    @Test
+    void a_statement_starts_behind_at_most_one_of_a_flood_and_an_interrupted_one_loses_no_permit()
+            throws InterruptedException {
+        StartQueue starts = new StartQueue(1);
+        Lease first = starts.await(A);
+        List<String> order = new CopyOnWriteArrayList<>();
+        List<Thread> requests = new ArrayList<>();
+        for (Client client : List.of(A, A, A, A, B)) {
+            Thread request = Thread.ofPlatform().start(() -> {
+                try (Lease permit = starts.await(client)) {
+                    order.add(client.databaseId());
+                } catch (InterruptedException e) {
+                    order.add("interrupted");
+                }
+            });
+            Wait.until(() -> request.getState() == Thread.State.WAITING);
+            requests.add(request);
+        }
+        requests.getFirst().interrupt();
+        requests.getFirst().join();
+        first.close();
+        first.close();
+        for (Thread request : requests) {
+            request.join();
+        }
+        assertThat(order).containsExactly("interrupted", "a", "b", "a", "a");
     }
 }
