@@ -34,7 +34,7 @@ public final class MemoryAccount {
                 return;
             }
         } while (!usedBytes.compareAndSet(before, before + bytes));
-        budget.add(use, bytes);
+        budget.accountChanged(use, before, before + bytes);
     }
 
     public void release(long bytes) {
@@ -50,7 +50,7 @@ public final class MemoryAccount {
                 return;
             }
         } while (!usedBytes.compareAndSet(before, bytes));
-        budget.add(use, bytes - before);
+        budget.accountChanged(use, before, bytes);
     }
 
     /**
@@ -59,7 +59,7 @@ public final class MemoryAccount {
      */
     public long allowanceBytes() {
         long share = shareBytes();
-        long equalPart = share / Math.max(1, budget.databases());
+        long equalPart = share / Math.max(1, budget.holders(use));
         return Math.min(share / 2, Math.max(equalPart, usedBytes() + budget.freeBytes(use)));
     }
 
@@ -79,6 +79,6 @@ public final class MemoryAccount {
     }
 
     void close() {
-        budget.add(use, -usedBytes.getAndSet(CLOSED));
+        budget.accountChanged(use, usedBytes.getAndSet(CLOSED), 0);
     }
 }

@@ -14,6 +14,9 @@ public final class MemoryBudget {
     private final AtomicLong totalBytes = new AtomicLong();
     private final AtomicInteger databases = new AtomicInteger();
 
+    /** The accounts of {@link MemoryUse#STORE} that hold memory. */
+    private final AtomicInteger stores = new AtomicInteger();
+
     /** @param heapBytes the largest size of the heap; tests pass a tiny one */
     public MemoryBudget(long heapBytes) {
         this.heapBytes = heapBytes;
@@ -25,6 +28,11 @@ public final class MemoryBudget {
         return new MemoryAccounts(this);
     }
 
+    /** The account of one store, which releases what it has reserved when it closes. A replica's store is open without a database. */
+    public MemoryAccount newStoreAccount() {
+        return new MemoryAccount(this, MemoryUse.STORE);
+    }
+
     /** What all databases keep now. */
     public long usedBytes() {
         return totalBytes.get();
@@ -34,8 +42,9 @@ public final class MemoryBudget {
         databases.decrementAndGet();
     }
 
-    int databases() {
-        return databases.get();
+    /** Among how many accounts the share of a use is divided. */
+    int holders(MemoryUse use) {
+        return use == MemoryUse.STORE ? Math.max(stores.get(), databases.get()) : databases.get();
     }
 
     long shareBytes(MemoryUse use) {
@@ -49,7 +58,11 @@ public final class MemoryBudget {
     }
 
     @SuppressWarnings("EnumOrdinal") // an index into an array that is never stored
-    void add(MemoryUse use, long bytes) {
+    void accountChanged(MemoryUse use, long before, long after) {
+        if (use == MemoryUse.STORE && (before == 0) != (after == 0)) {
+            stores.addAndGet(before == 0 ? 1 : -1);
+        }
+        long bytes = after - before;
         usedBytes.addAndGet(use.ordinal(), bytes);
         totalBytes.addAndGet(bytes);
     }

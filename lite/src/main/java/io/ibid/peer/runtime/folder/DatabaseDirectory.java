@@ -3,12 +3,12 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
-import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.peer.engine.ProcessMemory;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
 import java.nio.file.Files;
@@ -26,10 +26,6 @@ public final class DatabaseDirectory implements AutoCloseable {
     /** The directory of the durable store. */
     public static final String STORE = "ditto_store";
 
-    /** All databases of the process share its heap. */
-    private static final MemoryBudget BUDGET =
-            new MemoryBudget(Runtime.getRuntime().maxMemory());
-
     private final Deque<Runnable> releases = new ArrayDeque<>();
     private final Path path;
     private final StoreIdentity identity;
@@ -44,7 +40,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         this.path = options.directory() == null
                 ? FileTree.temporary()
                 : options.directory().toAbsolutePath().normalize();
-        this.memory = BUDGET.openAccounts();
+        this.memory = ProcessMemory.BUDGET.openAccounts();
         releases.push(memory::close);
         try {
             if (inMemory) {

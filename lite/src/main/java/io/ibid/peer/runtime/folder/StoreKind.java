@@ -2,6 +2,8 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.peer.engine.SortedEngine;
 import io.ibid.peer.engine.StoreEngine;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -107,7 +109,7 @@ public enum StoreKind {
     public StoreEngine engine() {
         return switch (this) {
             case ROCKSDB -> Objects.requireNonNull(ROCKS_ENGINE, "RocksDB needs ibid-peer");
-            case SORTED_FILES -> throw new IbidException(ErrorCode.STORE_FORMAT, "this build has no store " + this);
+            case SORTED_FILES -> new SortedEngine(StoreCipher.NONE);
         };
     }
 

@@ -1,4 +1,4 @@
-package io.ibid.peer.rocksdb;
+package io.ibid.peer.runtime.folder;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -7,6 +7,7 @@ import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.engine.Profile;
 import io.ibid.testkit.Command;
 import java.io.BufferedReader;
@@ -15,16 +16,24 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
+/** Real kills of a process that writes to a store, with tiny thresholds in three rounds of four. */
 @Tag("slow")
-final class KillTest {
+final class StoreKillTest {
 
+    private static final String SYNCED = "synced ";
     private static final int KEYS = 10;
+
+    /** Each round reads all batches of the folder. */
+    private static final int ROUNDS_PER_FOLDER = 20;
 
     /** So much that some of it gets to files of its own now and then, and must not be replayed. */
     private static final int VALUE_BYTES = 2_000;
@@ -32,15 +41,41 @@ final class KillTest {
     @TempDir
     Path folder;
 
-    @Test
-    void killing_the_writing_process_keeps_every_synced_batch_and_no_half_one()
+    /** A folder to kill a process in, and how often. */
+    enum Setup {
+        ROCKSDB(StoreKind.ROCKSDB, 60),
+        SORTED_FILES(StoreKind.SORTED_FILES, 100);
+
+        private final StoreKind kind;
+        private final int longRounds;
+
+        Setup(StoreKind kind, int longRounds) {
+            this.kind = kind;
+            this.longRounds = longRounds;
+        }
+
+        Storage open(Path folder) {
+            DatabaseOptions options = kind.chosenIn(DatabaseOptions.peer(folder, "t"));
+            try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
+                return DatabaseDirectory.engine(options).open(folder.resolve(DatabaseDirectory.STORE), Profile.SMALL);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(Setup.class)
+    void killing_the_writing_process_keeps_every_synced_batch_and_no_half_one(Setup setup)
             throws IOException, InterruptedException {
         Random random = new Random(1);
-        int rounds = Boolean.getBoolean("ibid.long") ? 60 : 4;
+        int rounds = Boolean.getBoolean("ibid.long") ? setup.longRounds : 4;
         int acknowledged = 0;
         for (int round = 0; round < rounds; round++) {
-            acknowledged = Math.max(acknowledged, writeUntilKilled(50 + random.nextInt(300), round % 2 == 1));
-            try (RocksStorage storage = new RocksStorage(folder, Profile.SMALL);
+            if (round % ROUNDS_PER_FOLDER == 0) {
+                FileTree.delete(folder);
+                acknowledged = 0;
+            }
+            acknowledged = Math.max(acknowledged, writeUntilKilled(setup, round, 50 + random.nextInt(300)));
+            try (Storage storage = setup.open(folder);
                     Snapshot snapshot = storage.snapshot()) {
                 for (int batch = 1; batch <= acknowledged; batch++) {
                     assertThat(keysOf(snapshot, batch)).as("batch %d", batch).isEqualTo(KEYS);
@@ -58,16 +93,19 @@ final class KillTest {
     }
 
     /** Returns the newest batch that the child said to be durable. */
-    private int writeUntilKilled(int millis, boolean mixesBulkWrites) throws IOException, InterruptedException {
-        Process child = Command.java(Writer.class, "-XX:TieredStopAtLevel=1")
-                .arguments(folder, mixesBulkWrites)
-                .errorsTo(ProcessBuilder.Redirect.DISCARD)
+    private int writeUntilKilled(Setup setup, int round, int millis) throws IOException, InterruptedException {
+        Process child = Command.java(Writer.class, "-ea", "-XX:TieredStopAtLevel=1")
+                .arguments(folder, setup, round)
+                .errorsTo(ProcessBuilder.Redirect.INHERIT)
                 .start();
         int newest = 0;
         try (BufferedReader lines = child.inputReader(StandardCharsets.US_ASCII)) {
             long end = Long.MAX_VALUE;
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                newest = Integer.parseInt(line);
+                if (!line.startsWith(SYNCED)) {
+                    continue;
+                }
+                newest = Integer.parseInt(line.substring(SYNCED.length()));
                 if (end == Long.MAX_VALUE) {
                     end = System.nanoTime() + millis * 1_000_000L;
                 } else if (System.nanoTime() > end) {
@@ -78,6 +116,7 @@ final class KillTest {
         } finally {
             child.destroyForcibly().waitFor();
         }
+        assertThat(child.exitValue()).as("the child ended by SIGKILL").isEqualTo(137);
         assertThat(newest).as("the child wrote something").isPositive();
         return newest;
     }
@@ -85,7 +124,7 @@ final class KillTest {
     private static int keysOf(Snapshot snapshot, int batch) {
         int present = 0;
         for (int i = 0; i < KEYS; i++) {
-            if (snapshot.get(key(batch, i)) != null) {
+            if (Arrays.equals(snapshot.get(key(batch, i)), value(batch, i))) {
                 present++;
             }
         }
@@ -110,14 +149,24 @@ final class KillTest {
         return ByteBuffer.allocate(8).putInt(batch).putInt(number).array();
     }
 
+    private static byte[] value(int batch, int number) {
+        byte[] value = new byte[VALUE_BYTES];
+        new SplittableRandom((long) batch * KEYS + number).nextBytes(value);
+        return value;
+    }
+
     /** The child: writes, syncs, and says so, until it is killed. */
     static final class Writer {
         private Writer() {}
 
         public static void main(String[] arguments) {
+            int round = Integer.parseInt(arguments[2]);
+            if (round % 4 != 0) {
+                Tuning.tiny(round).install();
+            }
             // Never closed: the process is killed.
-            RocksStorage storage = new RocksStorage(Path.of(arguments[0]), Profile.SMALL);
-            boolean mixesBulkWrites = Boolean.parseBoolean(arguments[1]);
+            Storage storage = Setup.valueOf(arguments[1]).open(Path.of(arguments[0]));
+            boolean mixesBulkWrites = round % 2 == 1;
             int number = 1;
             try (Snapshot snapshot = storage.snapshot()) {
                 while (keysOf(snapshot, number) > 0) {
@@ -131,7 +180,7 @@ final class KillTest {
                     write(storage, number);
                 }
                 storage.sync();
-                System.out.println(number);
+                System.out.println(SYNCED + number);
                 number++;
             }
         }
@@ -160,7 +209,7 @@ final class KillTest {
         private static Batch values(int number, int from, int to) {
             Batch batch = new Batch();
             for (int i = from; i < to; i++) {
-                batch.put(key(number, i), new byte[VALUE_BYTES]);
+                batch.put(key(number, i), value(number, i));
             }
             return batch;
         }

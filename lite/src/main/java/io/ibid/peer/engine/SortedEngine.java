@@ -1,0 +1,105 @@
+package io.ibid.peer.engine;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.Damage;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.storage.sorted.SortedSalvage;
+import io.ibid.core.storage.sorted.SortedStorage;
+import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.peer.disk.DiskFolder;
+import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.platform.Threads;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.ToLongBiFunction;
+import org.slf4j.Logger;
+
+/** Gives the core's {@link SortedStorage} a directory, threads and memory. */
+public final class SortedEngine implements StoreEngine {
+    private static final Logger LOG = Logs.of(SortedEngine.class);
+
+    /** Flushes and merges for all stores of the process. Each store queues a bounded number of steps, and idle threads end. */
+    private static final ScheduledThreadPoolExecutor BACKGROUND = new ScheduledThreadPoolExecutor(
+            Math.max(2, Runtime.getRuntime().availableProcessors() / 4), Threads.daemons("ibid-store"));
+
+    static {
+        BACKGROUND.setKeepAliveTime(30, TimeUnit.SECONDS);
+        BACKGROUND.allowCoreThreadTimeOut(true);
+    }
+
+    private final StoreCipher cipher;
+
+    public SortedEngine(StoreCipher cipher) {
+        this.cipher = cipher;
+    }
+
+    @Override
+    public Storage open(Path directory, Profile profile) {
+        return SortedStorage.open(create(directory), options(profile));
+    }
+
+    @Override
+    public void requireExists(Path directory) {
+        if (!Files.isDirectory(directory) || !SortedStorage.exists(new DiskFolder(directory))) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT, "the store " + directory + " or its manifest is missing" + Damage.REMEDY);
+        }
+    }
+
+    @Override
+    public Storage scratch(Path directory) {
+        return SortedStorage.scratch(create(directory), options(Profile.SMALL));
+    }
+
+    /** Needs no {@code version}, because the names of the tables give their order. */
+    @Override
+    public boolean salvage(
+            Path directory, Storage target, ToLongBiFunction<byte[], byte[]> version, Consumer<String> report)
+            throws IOException {
+        return SortedSalvage.copy(new DiskFolder(directory), cipher, target, report);
+    }
+
+    private StoreOptions options(Profile profile) {
+        return new StoreOptions(
+                cipher,
+                SortedEngine::schedule,
+                profile.writeBufferBytes,
+                ProcessMemory.BUDGET.newStoreAccount(),
+                LOG::warn);
+    }
+
+    private static void schedule(long delayMs, Runnable step) {
+        Future<?> unused = BACKGROUND.schedule(() -> runLogged(step), delayMs, TimeUnit.MILLISECONDS);
+    }
+
+    private static void runLogged(Runnable step) {
+        try {
+            step.run();
+        } catch (RuntimeException | Error e) {
+            LOG.error("A background step of a store failed", e);
+        }
+    }
+
+    private static DiskFolder create(Path directory) {
+        Path absolute = directory.toAbsolutePath().normalize();
+        try {
+            DurableDirectory.create(absolute);
+        } catch (IOException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND, "cannot create the directory of the store " + absolute + ": " + e, e);
+        }
+        if (!Files.isWritable(absolute)) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND, "cannot open the store " + absolute + ": no permission to write there");
+        }
+        return new DiskFolder(absolute);
+    }
+}
