@@ -19,9 +19,11 @@ public final class ManualBackground implements Background {
 
     /** Runs any one of the waiting steps. */
     public void runOne(Random random) {
-        if (!steps.isEmpty()) {
-            steps.remove(random.nextInt(steps.size())).run();
+        Runnable step;
+        synchronized (steps) {
+            step = steps.isEmpty() ? () -> {} : steps.remove(random.nextInt(steps.size()));
         }
+        step.run();
     }
 
     /** Runs steps until the store is idle. */

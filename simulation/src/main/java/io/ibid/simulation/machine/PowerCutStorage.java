@@ -8,6 +8,7 @@ import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.simulation.disk.SortedDisk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -42,6 +43,9 @@ public final class PowerCutStorage implements Storage {
         SYNC_ERROR
     }
 
+    /** One disk in so many runs on the store of sorted files. */
+    private static final int SORTED_ONE_IN = Boolean.getBoolean("ibid.simulation.sorted") ? 1 : 16;
+
     private final Random random;
     private final boolean hasBulkWrites;
     private final MemoryStorage head;
@@ -62,9 +66,12 @@ public final class PowerCutStorage implements Storage {
 
     private boolean gone;
 
+    private @Nullable SortedDisk files;
+
     /** An empty disk. It has bulk writes if the seed is odd. */
     public PowerCutStorage(long seed) {
         this(new Random(seed), new MemoryStorage(), List.of(), new HashSet<>(), seed % 2 != 0);
+        files = (seed >>> 8) % SORTED_ONE_IN == SORTED_ONE_IN - 1 ? new SortedDisk(seed) : null;
     }
 
     private PowerCutStorage(
@@ -84,7 +91,7 @@ public final class PowerCutStorage implements Storage {
     /** The power goes off and on again: keeps what was synced and a random prefix of the other batches. */
     public synchronized PowerCutStorage cutPower() {
         gone = true;
-        return new PowerCutStorage(random, randomPrefix(), List.of(), spoiled, hasBulkWrites);
+        return handFilesTo(new PowerCutStorage(random, randomPrefix(), List.of(), spoiled, hasBulkWrites));
     }
 
     /**
@@ -96,7 +103,16 @@ public final class PowerCutStorage implements Storage {
             return cutPower();
         }
         gone = true;
-        return new PowerCutStorage(random, durable, unsynced, spoiled, hasBulkWrites);
+        return handFilesTo(new PowerCutStorage(random, durable, unsynced, spoiled, hasBulkWrites));
+    }
+
+    private PowerCutStorage handFilesTo(PowerCutStorage next) {
+        if (files != null) {
+            List<MemoryStorage> allowed = new ArrayList<>(List.of(durable));
+            allowed.addAll(unsynced);
+            next.files = files.cutPower(allowed, next.head);
+        }
+        return next;
     }
 
     /** Another disk with all that is on this one now: a backup. */
@@ -151,7 +167,7 @@ public final class PowerCutStorage implements Storage {
     @Override
     public synchronized Snapshot snapshot() {
         checkPower();
-        return head.snapshot();
+        return files == null ? head.snapshot() : files.snapshot(head.snapshot());
     }
 
     @Override
@@ -171,6 +187,9 @@ public final class PowerCutStorage implements Storage {
         }
         head.write(batch);
         unsynced.add(head.fork());
+        if (files != null) {
+            files.write(batch);
+        }
     }
 
     @Override
@@ -213,6 +232,13 @@ public final class PowerCutStorage implements Storage {
             throw fail("input/output error while syncing");
         }
         head.sync();
+        makeDurable();
+    }
+
+    private void makeDurable() {
+        if (files != null) {
+            files.sync();
+        }
         if (!unsynced.isEmpty()) {
             durable = unsynced.getLast();
             unsynced.clear();
@@ -232,9 +258,8 @@ public final class PowerCutStorage implements Storage {
         }
         head.close();
         gone = true;
-        if (refusal == null && !unsynced.isEmpty()) {
-            durable = unsynced.getLast();
-            unsynced.clear();
+        if (refusal == null) {
+            makeDurable();
         }
     }
 

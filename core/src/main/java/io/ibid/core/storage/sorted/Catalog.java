@@ -3,11 +3,13 @@ package io.ibid.core.storage.sorted;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.journal.Journal;
 import java.io.IOException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -25,7 +27,7 @@ final class Catalog implements Journal.Home, Journal.Lengths {
     private boolean isInDoubt;
 
     /** The versions of failed commits. Their tables stay as long as a manifest on the disk may name them. */
-    private final List<Version> failed = new ArrayList<>();
+    private final Queue<Version> failed = new ArrayDeque<>();
 
     Catalog(TableFiles tables, Head head, StoreCipher cipher) {
         this.tables = tables;
@@ -49,31 +51,40 @@ final class Catalog implements Journal.Home, Journal.Lengths {
             throws IOException {
         List<Run> runs = new ArrayList<>(head.view().version().runs);
         editRuns.accept(runs);
+        Manifest next = edit.apply(manifest).withRuns(runs, tables.lastNumber());
         Version version = new Version(runs);
+        isInDoubt = true;
         try {
             if (tables.isDurable) {
                 tables.folder.force();
+                files.write(next);
             }
-            update(old -> edit.apply(old).withRuns(runs, tables.lastNumber()));
-        } catch (IOException | RuntimeException | Error failure) {
-            isInDoubt = true;
-            failed.add(version);
-            throw failure;
+            head.install(version, cause);
+        } finally {
+            if (head.view().version().equals(version)) {
+                adopt(next);
+            } else {
+                failed.add(version);
+            }
         }
-        head.install(version, cause);
         tables.deleteDiscarded();
     }
 
     synchronized void update(UnaryOperator<Manifest> edit) throws IOException {
         Manifest next = edit.apply(manifest);
+        isInDoubt = true;
         if (tables.isDurable) {
-            isInDoubt = true;
             files.write(next);
         }
-        isInDoubt = false;
+        adopt(next);
+    }
+
+    private void adopt(Manifest next) {
         manifest = next;
-        failed.forEach(Version::release);
-        failed.clear();
+        isInDoubt = false;
+        while (!failed.isEmpty()) {
+            failed.remove().release();
+        }
     }
 
     /** Makes sure that no failed commit can take effect at the next opening. */

@@ -34,7 +34,9 @@ final class Head {
     }
 
     synchronized void write(Memtable active) {
-        set(new View(view.sequence() + 1, active, view.frozen(), view.version()));
+        if (active.weight() > view.active().weight()) { // an empty batch changes no content
+            set(new View(view.sequence() + 1, active, view.frozen(), view.version()));
+        }
     }
 
     synchronized void freeze() {

@@ -27,7 +27,7 @@ final class ManifestFiles {
     /** A longer file is damaged, and is not read into memory. */
     private static final int BYTES_MAX = 16 << 20;
 
-    /** The content of one file. The sequence counts the writes. */
+    /** The content of one file. The first copy of a manifest has an even sequence number, and the second has the next. */
     record Copy(long sequence, Manifest manifest) {
         static final Copy UNREADABLE = new Copy(0, Manifest.EMPTY);
 
@@ -51,33 +51,44 @@ final class ManifestFiles {
     /** Returns the newest manifest once it is durable in both files. Creates them in a folder without a store. */
     Manifest recover(Consumer<String> warnings) throws IOException {
         List<Copy> copies = List.of(read(0), read(1));
-        next = copies.get(0).sequence <= copies.get(1).sequence ? 0 : 1;
-        Copy older = copies.get(next);
-        Copy newer = copies.get(1 - next);
-        if (newer.isReadable()) {
-            force(1 - next); // a killed process may have left it in the system's cache
-        } else if (folder.names().contains(NAMES.get(1))
-                || !TableName.in(folder).isEmpty()
-                || !Journal.files(folder).isEmpty()) {
-            throw Damage.atOpening(folder, "the files manifest-a and manifest-b are both damaged or missing");
-        } else {
-            sequence = 1;
-            writeNext(Manifest.EMPTY);
+        int last = copies.get(0).sequence > copies.get(1).sequence ? 0 : 1;
+        Copy newer = copies.get(last);
+        Copy older = copies.get(1 - last);
+        if (!newer.isReadable()) {
+            create();
+            return Manifest.EMPTY;
         }
+        force(last); // a killed process may have left it in the system's cache
         folder.force();
-        sequence = Math.max(sequence, newer.sequence);
-        if (older.sequence == sequence) {
-            force(next);
-            return newer.manifest;
-        }
-        if (newer.isReadable() && !older.isReadable()) {
+        sequence = newer.sequence;
+        if (older.isReadable()) {
+            next = last; // its fsync may have failed, and no later fsync would report that
+        } else {
+            next = 1 - last;
             warnings.accept("The file " + NAMES.get(next) + " of the store " + folder
                     + " is incomplete, damaged or missing, and is restored from its copy. No data is lost");
             folder.delete(NAMES.get(next));
+            folder.open(NAMES.get(next)).close();
+            folder.force();
         }
-        writeNext(newer.manifest);
-        folder.force();
+        if (!older.isReadable() || older.sequence / 2 != newer.sequence / 2) {
+            write(newer.manifest);
+        }
         return newer.manifest;
+    }
+
+    /** A crash during an earlier creation leaves at most the first file unreadable, and no other file. */
+    private void create() throws IOException {
+        if (folder.names().contains(NAMES.get(1))
+                || !TableName.in(folder).isEmpty()
+                || !Journal.files(folder).isEmpty()) {
+            throw Damage.atOpening(folder, "the files manifest-a and manifest-b are both damaged or missing");
+        }
+        sequence = 1;
+        for (int copy = 0; copy < NAMES.size(); copy++) {
+            writeNext(Manifest.EMPTY);
+            folder.force();
+        }
     }
 
     private void force(int copy) throws IOException {
@@ -117,14 +128,14 @@ final class ManifestFiles {
 
     /** If this throws, the next opening may find this manifest or the one before. */
     void write(Manifest manifest) throws IOException {
-        sequence++;
+        sequence |= 1;
         writeNext(manifest);
         writeNext(manifest);
     }
 
     /** Pads to the file's length, so that a full disk rarely matters and no byte of an older manifest stays. */
     private void writeNext(Manifest manifest) throws IOException {
-        Encoder plain = new Encoder(PAGE_BYTES).number(FORMAT).number(sequence);
+        Encoder plain = new Encoder(PAGE_BYTES).number(FORMAT).number(++sequence);
         manifest.encode(plain);
         byte[] salt = cipher.newSalt();
         FileCipher sealer = cipher.forFile(NAMES.get(next), salt);

@@ -141,9 +141,8 @@ public final class SortedSalvage {
 
     private void copyBlock(Block block, byte[] floor) {
         for (int entry = block.ceiling(floor); entry < block.size(); entry++) {
-            if (block.isTombstone(entry)) {
-                batch.remove(block.key(entry));
-            } else {
+            batch.remove(block.key(entry)); // also before a put, or a later removeOnce would uncover an older value
+            if (!block.isTombstone(entry)) {
                 batch.put(block.key(entry), block.value(entry));
             }
         }

@@ -130,11 +130,10 @@ public final class SortedStorage implements Storage {
             change(() -> {
                 prepareWrite();
                 Memtable next = head.view().active().with(batch);
-                if (log != null) {
-                    log.append(batch);
-                }
-                if (!batch.isEmpty()) {
+                if (log == null) {
                     head.write(next);
+                } else {
+                    log.append(batch, () -> head.write(next));
                 }
             });
         }
@@ -279,6 +278,7 @@ public final class SortedStorage implements Storage {
 
     private void noteIfDefect(Throwable failure) {
         boolean mayPass = failure instanceof IOException
+                || failure instanceof OutOfMemoryError
                 || (failure instanceof IbidException known && known.code() != ErrorCode.STORE_CORRUPT);
         if (!mayPass) {
             defect = failure;

@@ -124,7 +124,11 @@ final class Table {
 
     /** Maps the last key of each data block to its frame and to the count of the entries before it. */
     Block index(int partition) {
-        byte[] bytes = metadata(partitions[partition].index, partitions[partition].firstSlot);
+        Partition wanted = partitions[partition];
+        if (slots[wanted.firstSlot] == null && slots[wanted.firstSlot + 1] == null) {
+            read(wanted.filter, false); // so that a full scan, as of a check, verifies every byte
+        }
+        byte[] bytes = metadata(wanted.index, wanted.firstSlot);
         return new Block(bytes, bytes.length);
     }
 

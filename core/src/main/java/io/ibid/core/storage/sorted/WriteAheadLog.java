@@ -78,9 +78,16 @@ final class WriteAheadLog implements AutoCloseable {
         isStarted = true;
     }
 
-    void append(Batch batch) throws IOException {
+    /** Appends the batch, and then applies it. If only the first succeeds, a restart drops the entry before any other follows. */
+    void append(Batch batch, Runnable apply) throws IOException {
         isEmpty = false;
-        codec.append(batch, journal);
+        try {
+            codec.append(batch, journal);
+            apply.run();
+        } catch (RuntimeException | Error failure) {
+            isStarted = false;
+            throw failure;
+        }
     }
 
     /** Throws if the cause of an earlier failure is still there. */

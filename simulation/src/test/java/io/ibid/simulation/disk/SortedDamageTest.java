@@ -1,0 +1,142 @@
+package io.ibid.simulation.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.storage.sorted.Background;
+import io.ibid.core.storage.sorted.SortedSalvage;
+import io.ibid.core.storage.sorted.SortedStorage;
+import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.core.threshold.TableThreshold;
+import io.ibid.core.threshold.Tuning;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Damages each file of a store that has merged tables, flushed tables and a journal. */
+@Tag("slow")
+class SortedDamageTest {
+    private static final int STRIDE = Boolean.getBoolean("ibid.long") ? 1 : 29;
+
+    private final SimulatedFolder original = new SimulatedFolder();
+    private final StoreCipher cipher = new NonceCheckingCipher();
+    private final ManualBackground background = new ManualBackground();
+    private final List<String> warnings = new ArrayList<>();
+    private final List<List<ByteBuffer>> history = new ArrayList<>();
+
+    private Storage open(Folder folder) {
+        MemoryAccount memory = MemoryAccounts.ofHeap(1 << 28).of(MemoryUse.STORE);
+        Background steps = folder.equals(original) ? background : new ManualBackground();
+        return SortedStorage.open(folder, new StoreOptions(cipher, steps, 4_000, memory, warnings::add));
+    }
+
+    @BeforeEach
+    void fill() {
+        Tuning small = Tuning.production()
+                .with(TableThreshold.TABLE_BLOCK_BYTES, 300)
+                .with(TableThreshold.TABLE_PARTITION_BLOCKS, 3);
+        try (Tuning.Scope scope = small.install()) {
+            Storage storage = open(original);
+            MemoryStorage model = new MemoryStorage();
+            Workload workload = new Workload(new Random(3));
+            for (int i = 0; i < 26; i++) {
+                Batch batch = workload.batch(model);
+                model.write(batch);
+                storage.write(batch);
+                storage.sync();
+                background.runAll();
+                history.add(Workload.content(model));
+            }
+        }
+        assertThat(original.names()).filteredOn(name -> name.endsWith(".table")).hasSizeGreaterThan(1);
+        assertThat(original.names()).anyMatch(name -> name.endsWith(".wal"));
+    }
+
+    @Test
+    void a_flipped_bit_is_detected() throws IOException {
+        for (String name : original.names()) {
+            byte[] content = original.content(name);
+            for (int at = 0; at < content.length; at += STRIDE) {
+                byte[] flipped = content.clone();
+                flipped[at] ^= (byte) (1 << at % 8);
+                assertDetected(name, with(name, flipped));
+            }
+        }
+    }
+
+    @Test
+    void a_truncated_or_missing_file_is_detected() throws IOException {
+        for (String name : original.names()) {
+            byte[] content = original.content(name);
+            for (int length = 0; length < content.length; length += 128) {
+                assertDetected(name, with(name, Arrays.copyOf(content, length)));
+            }
+            assertDetected(name, with(name, Arrays.copyOf(content, content.length - 1)));
+            SimulatedFolder folder = original.afterKill();
+            folder.delete(name);
+            assertDetected(name, folder);
+        }
+    }
+
+    @Test
+    void without_both_manifests_nothing_is_deleted_and_a_salvage_reads_the_tables() throws IOException {
+        SimulatedFolder folder = original.afterKill();
+        open(folder).close();
+        folder.delete("manifest-a");
+        folder.delete("manifest-b");
+        assertThat(SortedStorage.exists(folder)).isTrue();
+        assertThatThrownBy(() -> open(folder)).hasMessageContaining("both damaged or missing");
+        MemoryStorage target = new MemoryStorage();
+        assertThat(SortedSalvage.copy(folder, cipher, target, warnings::add)).isFalse();
+        assertThat(Workload.content(target)).isEqualTo(history.getLast());
+    }
+
+    private SimulatedFolder with(String name, byte[] content) {
+        SimulatedFolder folder = original.afterKill();
+        folder.setContent(name, content);
+        return folder;
+    }
+
+    private void assertDetected(String name, SimulatedFolder folder) throws IOException {
+        assertSalvageIsHonest(folder);
+        warnings.clear();
+        try (Storage storage = open(folder)) {
+            assertThat(Workload.content(storage)).isEqualTo(history.getLast());
+            assertThat(name).startsWith("manifest");
+            assertThat(warnings).singleElement().asString().contains(name);
+        } catch (IbidException damage) {
+            assertThat(name).doesNotStartWith("manifest");
+            assertThat(damage.code()).isEqualTo(ErrorCode.STORE_CORRUPT);
+            assertThat(damage.getMessage()).contains(name, "--salvage");
+        }
+        assertThat(folder.openFiles()).isZero();
+    }
+
+    private void assertSalvageIsHonest(SimulatedFolder folder) throws IOException {
+        MemoryStorage target = new MemoryStorage();
+        List<String> losses = new ArrayList<>();
+        boolean isWhole = SortedSalvage.copy(folder, cipher, target, losses::add);
+        if (losses.isEmpty()) {
+            assertThat(Workload.content(target)).isEqualTo(history.getLast());
+        } else if (isWhole) {
+            assertThat(history).contains(Workload.content(target));
+        }
+        assertThat(folder.writtenBytes()).isZero();
+    }
+}

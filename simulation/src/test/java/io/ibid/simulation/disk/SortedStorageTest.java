@@ -1,0 +1,278 @@
+package io.ibid.simulation.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.memory.MemoryAccount;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.storage.sorted.SortedStorage;
+import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.Tuning;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What the store of sorted files does with disk space and memory, and when either runs out. */
+@Tag("slow")
+class SortedStorageTest {
+    private static final int ENTRIES = 4_000;
+    private static final int VALUE_BYTES = 500;
+    private static final long BYTES = (long) ENTRIES * VALUE_BYTES;
+
+    private final Tuning.Scope scope =
+            Tuning.production().with(DiskThreshold.RECLAIM_MIN_BYTES, 32 << 10).install();
+    private final MemoryAccount memory = MemoryAccounts.ofHeap(4 << 20).of(MemoryUse.STORE);
+    private final List<String> warnings = new ArrayList<>();
+    private final ManualBackground background = new ManualBackground();
+    private final StoreOptions options =
+            new StoreOptions(StoreCipher.NONE, background, 32 << 10, memory, warnings::add);
+    private final SimulatedFolder folder = new SimulatedFolder();
+    private final Storage storage = SortedStorage.open(folder, options);
+
+    @AfterEach
+    void close() {
+        try (scope) {
+            storage.close();
+        }
+    }
+
+    /** Consecutive numbers give scattered keys. */
+    private static byte[] key(int number) {
+        return ByteBuffer.allocate(4).putInt(number * 0x9e3779b1).array();
+    }
+
+    private static Batch puts(int from, int to) {
+        Batch batch = new Batch();
+        for (int i = from; i < to; i++) {
+            batch.put(key(i), new byte[VALUE_BYTES]);
+        }
+        return batch;
+    }
+
+    private void fill(Runnable afterEach) {
+        for (int i = 0; i < ENTRIES; i += 20) {
+            storage.write(puts(i, i + 20));
+            storage.sync();
+            afterEach.run();
+        }
+    }
+
+    private void removeAllBut(int kept) {
+        Batch batch = new Batch();
+        for (int i = kept; i < ENTRIES; i++) {
+            batch.remove(key(i));
+        }
+        storage.write(batch);
+        storage.sync();
+    }
+
+    private static int count(Storage counted) {
+        return Workload.content(counted).size() / 2;
+    }
+
+    @Test
+    void space_comes_back_on_a_nearly_full_disk_while_the_newest_snapshot_is_open() {
+        fill(background::runAll);
+        removeAllBut(ENTRIES / 2);
+        folder.setCapacity(folder.usedBytes() + BYTES / 8);
+        try (Snapshot newest = storage.snapshot()) {
+            background.runAll();
+            assertThat(folder.usedBytes()).isLessThan(BYTES * 6 / 10);
+            assertThat(storage.sizeBytes()).isBetween(BYTES / 2, folder.usedBytes());
+            assertThat(newest.get(key(0))).hasSize(VALUE_BYTES);
+        }
+    }
+
+    @Test
+    void an_older_snapshot_keeps_its_files_until_it_closes() {
+        fill(background::runAll);
+        try (Snapshot older = storage.snapshot()) {
+            removeAllBut(0);
+            background.runAll();
+            assertThat(older.get(key(7))).hasSize(VALUE_BYTES);
+        }
+        background.runAll();
+        assertThat(folder.names()).containsExactly("manifest-a", "manifest-b");
+    }
+
+    @Test
+    void closing_gives_space_back() {
+        fill(background::runAll);
+        removeAllBut(ENTRIES / 10);
+        storage.close();
+        assertThat(folder.usedBytes()).isLessThan(BYTES / 8);
+    }
+
+    @Test
+    void an_erased_entry_leaves_all_files_even_if_the_power_is_cut_meanwhile() {
+        byte[] secret = "secret".getBytes(StandardCharsets.UTF_8);
+        Batch put = new Batch();
+        put.put(secret, secret);
+        storage.write(put);
+        fill(background::runAll);
+        Batch removal = new Batch();
+        removal.remove(secret);
+        storage.write(removal);
+        storage.sync();
+        background.runAll();
+        storage.erase(List.of(secret));
+        background.runOne(new Random(0));
+        SimulatedFolder crashed = folder.afterPowerCut(new Random(0));
+        assertThat(filesWithSecret(crashed)).isNotEmpty();
+        try (Storage reopened = SortedStorage.open(crashed, options)) {
+            background.runAll();
+            assertThat(filesWithSecret(folder)).isEmpty();
+            assertThat(filesWithSecret(crashed)).isEmpty();
+            assertThat(count(reopened)).isEqualTo(ENTRIES);
+        }
+    }
+
+    private static Stream<String> filesWithSecret(SimulatedFolder disk) {
+        return disk.names().stream()
+                .filter(name -> new String(disk.content(name), StandardCharsets.ISO_8859_1).contains("secret"));
+    }
+
+    @Test
+    void a_full_disk_rejects_writes_serves_reads_after_a_kill_and_heals() {
+        folder.setCapacity(BYTES / 4);
+        assertThatThrownBy(() -> fill(() -> {})).hasMessageContaining("the disk is full");
+        int kept = count(storage);
+        assertThatThrownBy(() -> storage.write(new Batch())).hasMessageContaining("the disk is full");
+        SimulatedFolder killed = folder.afterKill();
+        killed.setCapacity(0);
+        try (Storage reopened = SortedStorage.open(killed, options)) {
+            assertThat(count(reopened)).isEqualTo(kept).isPositive();
+            assertThatThrownBy(() -> reopened.write(puts(0, 1))).hasMessageContaining("the disk is full");
+            killed.setCapacity(Long.MAX_VALUE);
+            reopened.write(puts(kept, kept + 1));
+            assertThat(count(reopened)).isEqualTo(kept + 1);
+        }
+        folder.setCapacity(Long.MAX_VALUE);
+        fill(background::runAll);
+        assertThat(count(storage)).isEqualTo(ENTRIES);
+    }
+
+    @Test
+    void a_flush_that_runs_out_of_memory_is_repeated() {
+        folder.setHook((operation, file) -> {
+            if (file.endsWith(".table") && warnings.isEmpty()) {
+                throw new OutOfMemoryError("injected");
+            }
+            return true;
+        });
+        fill(background::runAll);
+        assertThat(warnings).singleElement().asString().contains("will be retried");
+        assertThat(count(storage)).isEqualTo(ENTRIES);
+    }
+
+    @Test
+    void without_a_background_the_writer_bounds_files_and_memory() {
+        for (int round = 0; round < 500; round++) {
+            storage.write(puts(0, 60));
+            storage.sync();
+            assertThat(folder.names()).hasSizeLessThan(50);
+            assertThat(memory.usedBytes()).isLessThan(memory.allowanceBytes());
+        }
+    }
+
+    @Test
+    void reads_stay_within_the_memory_budget() {
+        fill(background::runAll);
+        try (Snapshot snapshot = storage.snapshot()) {
+            for (int i = 0; i < ENTRIES; i++) {
+                assertThat(snapshot.get(key(i))).hasSize(VALUE_BYTES);
+            }
+        }
+        assertThat(memory.usedBytes()).isBetween(memory.allowanceBytes() / 4, memory.allowanceBytes());
+    }
+
+    @Test
+    void ascending_keys_are_written_once_to_a_scratch_store_which_never_fsyncs() {
+        SimulatedFolder disk = new SimulatedFolder();
+        disk.setHook((operation, file) -> {
+            assertThat(operation).isEqualTo(SimulatedFolder.Operation.WRITE);
+            return true;
+        });
+        try (Storage scratch = SortedStorage.scratch(disk, options)) {
+            for (int i = 0; i < ENTRIES; i++) {
+                Batch batch = new Batch();
+                batch.put(ByteBuffer.allocate(4).putInt(i).array(), new byte[VALUE_BYTES]);
+                scratch.write(batch);
+                if (i % 100 == 0) {
+                    background.runAll();
+                }
+            }
+            assertThat(count(scratch)).isEqualTo(ENTRIES);
+        }
+        assertThat(disk.writtenBytes()).isLessThan(BYTES * 11 / 10);
+    }
+
+    @Test
+    void keys_and_values_may_be_far_larger_than_a_block() {
+        Batch batch = new Batch();
+        for (int length = 0; length < 200_000; length = 2 * length + 1) {
+            batch.put(new byte[length], new byte[200_000 - length]);
+        }
+        storage.write(batch);
+        List<ByteBuffer> written = Workload.content(storage);
+        storage.close();
+        try (Storage reopened = SortedStorage.open(folder, options)) {
+            assertThat(Workload.content(reopened)).isEqualTo(written);
+        }
+    }
+
+    @Test
+    void readers_see_whole_batches_while_other_threads_write_sync_merge_and_erase() throws Exception {
+        AtomicBoolean isDone = new AtomicBoolean();
+        Runnable reader = () -> {
+            try (Snapshot snapshot = storage.snapshot()) {
+                for (int i = 0; i < ENTRIES; i += 20) {
+                    assertThat(snapshot.get(key(i))).isEqualTo(snapshot.get(key(i + 19)));
+                }
+            }
+            assertThat(count(storage) % 20).isZero();
+            storage.erase(List.of(new byte[0]));
+        };
+        Runnable step = () -> background.runOne(new Random());
+        try (ExecutorService pool = Executors.newCachedThreadPool()) {
+            List<Future<?>> loops = new ArrayList<>();
+            for (Runnable task : List.of(reader, reader, step, step, storage::sync)) {
+                loops.add(pool.submit(() -> {
+                    while (!isDone.get()) {
+                        task.run();
+                    }
+                }));
+            }
+            try {
+                for (int round = Boolean.getBoolean("ibid.long") ? 100 : 3; round > 0; round--) {
+                    removeAllBut(0);
+                    fill(() -> {});
+                }
+            } finally {
+                isDone.set(true);
+            }
+            for (Future<?> loop : loops) {
+                loop.get();
+            }
+        }
+        assertThat(warnings).isEmpty();
+        assertThat(count(SortedStorage.open(folder.afterPowerCut(new Random(0)), options)))
+                .isEqualTo(ENTRIES);
+    }
+}
