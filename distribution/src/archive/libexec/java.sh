@@ -37,18 +37,21 @@ use_utf8_locale() {
   [ "$(locale charmap 2>/dev/null)" = UTF-8 ] || export LC_ALL=C.UTF-8
 }
 
-# Sets java_options for the command $1. The options are separated by blanks and contain none.
+# Sets java_options for a command and its arguments. The options are separated by blanks and contain none.
 choose_java_options() {
   # The large stack is for deeply nested statements.
   java_options="-Xss4m -Xlog:disable -Xlog:all=error:stderr -Xlog:cds=off:stderr --enable-native-access=ALL-UNNAMED"
   [ "$java_major" -lt 23 ] || java_options="$java_options --sun-misc-unsafe-memory-access=allow"
   [ "$java_major" -lt 25 ] || java_options="$java_options -XX:+UseCompactObjectHeaders -Xlog:aot=off:stderr"
-  case $1 in
+  case ${1:-} in
     serve | peer | import | export | convert | simulate) ;;
     # Each round of a benchmark starts with a garbage collection. If that shrank the heap, the next round would pay for growing it.
     bench) java_options="$java_options -Xms1g" ;;
-    # Short commands end before the C2 compiler pays off.
-    *) java_options="$java_options -XX:TieredStopAtLevel=1 -XX:+UseSerialGC" ;;
+    # Short commands end before the C2 compiler pays off, unless they encrypt: only C2 uses the processor's AES instructions.
+    *)
+      java_options="$java_options -XX:+UseSerialGC"
+      case $* in *--encryption-key*) ;; *) java_options="$java_options -XX:TieredStopAtLevel=1" ;; esac
+      ;;
   esac
   # A JVM cannot tell cheaply which of its streams are terminals.
   if [ -t 1 ] && size=$(stty size 2>/dev/null </dev/tty) && [ "${size#* }" -gt 0 ]; then

@@ -19,6 +19,7 @@ public final class DittoConfig {
     private final Experimental experimental;
     private final Map<String, @Nullable Object> systemParameters;
     private final @Nullable Path serverCaFile;
+    private final @Nullable DittoEncryptionKey encryptionKey;
 
     private DittoConfig(
             String databaseId,
@@ -26,7 +27,9 @@ public final class DittoConfig {
             @Nullable String persistenceDirectory,
             Experimental experimental,
             Map<String, ?> systemParameters,
-            @Nullable Path serverCaFile) {
+            @Nullable Path serverCaFile,
+            @Nullable DittoEncryptionKey encryptionKey) {
+        this.encryptionKey = encryptionKey;
         this.serverCaFile = serverCaFile;
         this.experimental = experimental;
         this.systemParameters = Collections.unmodifiableMap(new TreeMap<>(systemParameters));
@@ -73,6 +76,17 @@ public final class DittoConfig {
         return serverCaFile;
     }
 
+    /** Returns the key of {@link Builder#encryptionKey}, or null if the database is not encrypted. */
+    public @Nullable DittoEncryptionKey getEncryptionKey() {
+        return encryptionKey;
+    }
+
+    /** A copy with another encryption key, or with none. */
+    public DittoConfig withEncryptionKey(@Nullable DittoEncryptionKey key) {
+        return new DittoConfig(
+                databaseId, connect, persistenceDirectory, experimental, systemParameters, serverCaFile, key);
+    }
+
     /** A copy with other system parameters; see {@link Builder#systemParameters}. */
     public DittoConfig withSystemParameters(Map<String, ?> other) {
         return new DittoConfig(
@@ -81,7 +95,8 @@ public final class DittoConfig {
                 persistenceDirectory,
                 experimental,
                 Objects.requireNonNull(other, "systemParameters"),
-                serverCaFile);
+                serverCaFile,
+                encryptionKey);
     }
 
     /** A copy with another database id. */
@@ -92,7 +107,8 @@ public final class DittoConfig {
                 persistenceDirectory,
                 experimental,
                 systemParameters,
-                serverCaFile);
+                serverCaFile,
+                encryptionKey);
     }
 
     /** A copy that connects in another way. */
@@ -103,12 +119,13 @@ public final class DittoConfig {
                 persistenceDirectory,
                 experimental,
                 systemParameters,
-                serverCaFile);
+                serverCaFile,
+                encryptionKey);
     }
 
     /** A copy with another persistence directory; null selects the default. */
     public DittoConfig withPersistenceDirectory(@Nullable String path) {
-        return new DittoConfig(databaseId, connect, path, experimental, systemParameters, serverCaFile);
+        return new DittoConfig(databaseId, connect, path, experimental, systemParameters, serverCaFile, encryptionKey);
     }
 
     /** A copy with other experimental settings. */
@@ -119,7 +136,8 @@ public final class DittoConfig {
                 persistenceDirectory,
                 Objects.requireNonNull(other, "experimental"),
                 systemParameters,
-                serverCaFile);
+                serverCaFile,
+                encryptionKey);
     }
 
     /** The same without the secrets. */
@@ -137,7 +155,8 @@ public final class DittoConfig {
                 && Objects.equals(persistenceDirectory, that.persistenceDirectory)
                 && experimental.equals(that.experimental)
                 && systemParameters.equals(that.systemParameters)
-                && Objects.equals(serverCaFile, that.serverCaFile);
+                && Objects.equals(serverCaFile, that.serverCaFile)
+                && Objects.equals(encryptionKey, that.encryptionKey);
     }
 
     @Override
@@ -149,7 +168,8 @@ public final class DittoConfig {
     public String toString() {
         return "DittoConfig[databaseId=" + databaseId + ", connect=" + connect + ", persistenceDirectory="
                 + persistenceDirectory + ", experimental=" + experimental.getSettings() + ", systemParameters="
-                + systemParameters + (serverCaFile == null ? "" : ", serverCaFile=" + serverCaFile) + "]";
+                + systemParameters + (serverCaFile == null ? "" : ", serverCaFile=" + serverCaFile)
+                + (encryptionKey == null ? "" : ", encryptionKey=" + REDACTED) + "]";
     }
 
     /** The connection mode: which peers this peer trusts and connects to. */
@@ -241,6 +261,7 @@ public final class DittoConfig {
         private Experimental experimental = new Experimental(Map.of());
         private Map<String, @Nullable Object> systemParameters = new TreeMap<>();
         private @Nullable Path serverCaFile;
+        private @Nullable DittoEncryptionKey encryptionKey;
 
         /**
          * Starts a configuration.
@@ -292,6 +313,17 @@ public final class DittoConfig {
             return connect(new Connect.SmallPeersOnly(privateKey));
         }
 
+        /**
+         * Encrypts the database's directory. A database that was created with a key needs it at every open, and is lost without it. Keep the key
+         * outside that directory. {@link DittoFactory#changeEncryptionKey} encrypts an existing database, and rotates a key.
+         *
+         * @param key null, the default, means no encryption
+         */
+        public Builder encryptionKey(@Nullable DittoEncryptionKey key) {
+            this.encryptionKey = key;
+            return this;
+        }
+
         /** Settings that are kept and have no effect. Default: none. */
         public Builder experimental(Experimental settings) {
             this.experimental = Objects.requireNonNull(settings, "experimental");
@@ -339,7 +371,13 @@ public final class DittoConfig {
         /** Builds the configuration. Only {@link DittoFactory#create} finds out whether it can be opened. */
         public DittoConfig build() {
             return new DittoConfig(
-                    databaseId, connect, persistenceDirectory, experimental, systemParameters, serverCaFile);
+                    databaseId,
+                    connect,
+                    persistenceDirectory,
+                    experimental,
+                    systemParameters,
+                    serverCaFile,
+                    encryptionKey);
         }
     }
 }

@@ -43,6 +43,7 @@ public abstract sealed class DittoException extends DittoError {
             case "activation" -> new ActivationException(code, message, cause);
             case "authentication" -> new AuthenticationException(code, message, cause);
             case "presence" -> new PresenceException(code, message, cause);
+            case "encryption" -> new EncryptionException(code, message, cause);
             case "io" -> new IoException(code, message, cause);
             case "sdk" -> new UnsupportedException(code, message, cause);
             default -> new UnknownException(code, message, cause);
@@ -97,6 +98,44 @@ public abstract sealed class DittoException extends DittoError {
         record ExpirationHandlerMissing() implements AuthenticationExceptionReason {}
 
         record FailedToAuthenticate() implements AuthenticationExceptionReason {}
+    }
+
+    /** The key does not fit the database: codes {@code encryption/…}. No data was changed. */
+    public static final class EncryptionException extends DittoException {
+        private static final long serialVersionUID = 1L;
+
+        EncryptionException(String code, String message, @Nullable Throwable cause) {
+            super(code, message, cause);
+        }
+
+        /** What went wrong, to switch over. */
+        public EncryptionExceptionReason getReason() {
+            return switch (getCode()) {
+                case "encryption/key-required" -> new EncryptionExceptionReason.KeyRequired();
+                case "encryption/key-unexpected" -> new EncryptionExceptionReason.KeyUnexpected();
+                case "encryption/key-invalid" -> new EncryptionExceptionReason.KeyInvalid();
+                case "encryption/unsupported-scheme" -> new EncryptionExceptionReason.UnsupportedScheme();
+                default -> new EncryptionExceptionReason.MetadataCorrupt();
+            };
+        }
+    }
+
+    /** Why a database does not open with the given key, or without one. */
+    public sealed interface EncryptionExceptionReason extends Serializable {
+        /** The database is encrypted, and no key was given. */
+        record KeyRequired() implements EncryptionExceptionReason {}
+
+        /** A key was given for a database that is not encrypted; see {@link DittoFactory#changeEncryptionKey}. */
+        record KeyUnexpected() implements EncryptionExceptionReason {}
+
+        /** The database has another key. */
+        record KeyInvalid() implements EncryptionExceptionReason {}
+
+        /** A newer version has encrypted the database. */
+        record UnsupportedScheme() implements EncryptionExceptionReason {}
+
+        /** The file {@code ibid_encryption} is damaged or missing. */
+        record MetadataCorrupt() implements EncryptionExceptionReason {}
     }
 
     /** The instance cannot continue: codes {@code internal/…}. */

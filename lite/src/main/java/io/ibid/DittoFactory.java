@@ -7,6 +7,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDeletion;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.KeyChange;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.SharedKey;
@@ -29,15 +30,34 @@ public final class DittoFactory {
      * @return the database, which stays open until it is closed, even if the application keeps no reference to it
      * @throws DittoException {@code store/persistence-directory-locked} if another process or instance has the directory open;
      *     {@code store/format}, {@code store/corrupt} or {@code store/backend}, naming the directory; {@code validation/invalid} for an
-     *     invalid database id, server URL, private key, CA file or system parameter
+     *     invalid database id, server URL, private key, CA file or system parameter; a {@link DittoException.EncryptionException} if the key does not fit
      */
     public static Ditto create(DittoConfig config) {
         return new Ditto(config);
     }
 
     /**
+     * Encrypts a closed database, or rotates its key. Does nothing if there is no such database, or if it has the new key already, so an app can
+     * call this before every {@link #create}. A crash leaves the database whole, under either the old key or the new one.
+     *
+     * <p>A rotation rewrites one small file. The first encryption blocks while it copies the database, and needs free space for that copy.
+     *
+     * @param config has the present key, or none if the database is not encrypted
+     * @throws DittoException as {@link #create}
+     */
+    public static void changeEncryptionKey(DittoConfig config, DittoEncryptionKey newKey) {
+        Objects.requireNonNull(config, "config");
+        Objects.requireNonNull(newKey, "newKey");
+        try {
+            KeyChange.encrypt(options(config), newKey.key());
+        } catch (IbidException e) {
+            throw DittoException.of(e);
+        }
+    }
+
+    /**
      * Deletes the local database that {@link #create} would open: its documents, including unsynced changes, its attachments, logs, logins
-     * and device key. Other peers keep their copies. Files of the application in the same directory stay; an empty directory is removed.
+     * and device key. It needs no encryption key. Other peers keep their copies. Files of the application in the same directory stay; an empty directory is removed.
      * Does nothing if there is no such database. If a crash interrupts the deletion, the next open or deletion completes it.
      *
      * @throws DittoException {@code store/persistence-directory-locked} while the database is open, {@code store/backend} if the directory holds
@@ -127,6 +147,8 @@ public final class DittoFactory {
         if (!directory.isAbsolute()) {
             directory = new File(Ditto.DEFAULT_ROOT_DIRECTORY, directory.getPath());
         }
-        return DatabaseOptions.peer(directory.toPath().toAbsolutePath().normalize(), databaseId);
+        DittoEncryptionKey key = config.getEncryptionKey();
+        return DatabaseOptions.peer(directory.toPath().toAbsolutePath().normalize(), databaseId)
+                .encryptedWith(key == null ? null : key.key());
     }
 }

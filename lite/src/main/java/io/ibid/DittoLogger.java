@@ -34,7 +34,10 @@ public final class DittoLogger {
     }
 
     static void opened(OpenDatabase database) {
-        ROUTER.open(database.directory().resolve(LogRouter.FOLDER), () -> LogRotation.of(database.parameters()));
+        ROUTER.open(
+                database.directory().resolve(LogRouter.FOLDER),
+                () -> LogRotation.of(database.parameters()),
+                database.cipher());
         SdkLog.LOG.debug("{} is open, version {}", database.directory(), Ditto.VERSION);
     }
 

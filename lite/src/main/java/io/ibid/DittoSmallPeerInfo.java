@@ -2,13 +2,13 @@ package io.ibid;
 
 import static io.ibid.peer.threshold.SdkThreshold.APP_SMALL_PEER_INFO_BYTES;
 
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +29,7 @@ public final class DittoSmallPeerInfo {
     DittoSmallPeerInfo(OpenDatabase database) {
         this.database = database;
         this.file = database.directory().resolve("ditto_system_info").resolve("small_peer_info.json");
-        this.metadata = read(file);
+        this.metadata = read(file, database.cipher());
         tell();
     }
 
@@ -38,10 +38,10 @@ public final class DittoSmallPeerInfo {
                 .tellServers(enabled && scope == DittoSmallPeerInfoSyncScope.BigPeerOnly, metadata.toJsonString());
     }
 
-    private static DittoJsonSerializable.ObjectValue read(Path file) {
+    private static DittoJsonSerializable.ObjectValue read(Path file, DataCipher cipher) {
         if (Files.exists(file)) {
             try {
-                return Metadata.parse(Files.readString(file), "small peer info");
+                return Metadata.parse(new String(cipher.readFile(file), StandardCharsets.UTF_8), "small peer info");
             } catch (IOException | DittoException e) {
                 SdkLog.LOG.warn("Cannot read {}; the small peer info metadata starts empty: {}", file, e.getMessage());
             }
@@ -122,9 +122,7 @@ public final class DittoSmallPeerInfo {
         try {
             Path folder = Objects.requireNonNull(file.getParent());
             Files.createDirectories(folder);
-            Path written = folder.resolve("small_peer_info.new");
-            Files.write(written, json);
-            Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            database.cipher().writeFile(file, json);
         } catch (IOException e) {
             throw new DittoException.IoException(
                     "io/operation-failed", file + " cannot be written: " + e.getMessage(), e);

@@ -338,7 +338,7 @@ class DittoAttachmentTest {
                 .anySatisfy(line -> assertThat(line).contains(ids.get(2), "file is missing"))
                 .hasSize(3);
 
-        Salvage.Outcome salvage = Salvage.run(directory.resolve("one"), "photos");
+        Salvage.Outcome salvage = Salvage.run(DatabaseOptions.peer(directory.resolve("one"), "photos"));
         assertThat(salvage.losses()).hasSize(3).allMatch(loss -> loss.startsWith("dropped the attachment"));
         assertThat(Inspection.run(options)).isEmpty();
         open("one").close();

@@ -17,6 +17,7 @@ class DittoExceptionTest {
         Object reason = switch (exception) {
             case DittoException.StoreException store -> store.getReason();
             case DittoException.IoException io -> io.getReason();
+            case DittoException.EncryptionException encryption -> encryption.getReason();
             case DittoException.TransportException transport -> transport.getReason();
             case DittoException.AuthenticationException authentication -> authentication.getReason();
             case DittoException.ValidationException validation -> validation.getReason();
@@ -71,6 +72,11 @@ class DittoExceptionTest {
                         "store/failed-to-fetch-attachment failed-to-fetch-attachment",
                         "io/already-exists already-exists",
                         "io/not-found not-found",
+                        "encryption/key-required key-required",
+                        "encryption/key-unexpected key-unexpected",
+                        "encryption/key-invalid key-invalid",
+                        "encryption/unsupported-scheme unsupported-scheme",
+                        "encryption/metadata-corrupt metadata-corrupt",
                         "io/operation-failed operation-failed",
                         "io/permission-denied permission-denied",
                         "sync/protocol failed",

@@ -22,6 +22,7 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.logging.LogCollection;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
@@ -296,7 +297,7 @@ class SdkThresholdTest {
         Path folder = Files.createDirectory(directory.resolve("logs"));
         new GZIPOutputStream(Files.newOutputStream(folder.resolve("ibid-29990101T000000.000Z.log.gz"))).close();
         AtomicReference<LogRotation> rotation = new AtomicReference<>(new LogRotation(400, Long.MAX_VALUE, 4));
-        LogRouter.INSTANCE.open(folder, rotation::get);
+        LogRouter.INSTANCE.open(folder, rotation::get, DataCipher.NONE);
         try {
             IntStream.range(0, 50).forEach(i -> log("line " + i));
             rotation.set(new LogRotation(Long.MAX_VALUE, 0, 4));

@@ -21,6 +21,7 @@ import io.ibid.cli.config.Configuration;
 import io.ibid.cli.data.BackupCommand;
 import io.ibid.cli.data.CheckCommand;
 import io.ibid.cli.data.ConvertCommand;
+import io.ibid.cli.data.DecryptCommand;
 import io.ibid.cli.data.DqlCommand;
 import io.ibid.cli.data.ExportCommand;
 import io.ibid.cli.data.ImportCommand;
@@ -84,6 +85,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
             RestoreCommand.class,
             CheckCommand.class,
             ConvertCommand.class,
+            DecryptCommand.class,
             KeygenCommand.class,
             KafkaCommand.class,
             ClasspathCommand.class,

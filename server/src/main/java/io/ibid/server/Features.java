@@ -6,6 +6,8 @@ import static io.helidon.http.Method.POST;
 
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.server.admin.AuthorityHandler;
 import io.ibid.server.admin.BackupHandler;
@@ -69,6 +71,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -99,14 +102,14 @@ final class Features {
 
     /**
      * @param cluster null on a single server
-     * @param mainFolder the main database's folder, which also holds the audit log
+     * @param main those of the main database, whose folder also holds the audit log
      * @param closeOnStop takes what must be closed when the server stops, before its port closes
      */
     Features(
             ServerOptions options,
             Databases databases,
             @Nullable ClusterFront cluster,
-            Path mainFolder,
+            DatabaseOptions main,
             Predicate<String> isOperatorKey,
             Function<OpenDatabase, ServedDatabase> served,
             Consumer<AutoCloseable> closeOnStop) {
@@ -115,14 +118,17 @@ final class Features {
         this.cluster = cluster;
         this.closeOnStop = closeOnStop;
         this.traffic = options.traffic().newGuards();
-        this.audit = new AuditLog(mainFolder, databases, options.clock());
+        this.audit = new AuditLog(main, databases, options.clock());
         databases.attach(database -> {
             audit.deleteOldLogs();
             return audit;
         });
         this.drain = new Drain(databases);
         this.listenerAuthority = new ListenerAuthority(
-                mainFolder, databases.mainId(), () -> databases.mainState(Authorities.NAMESPACE, Authorities.ENTRY));
+                Objects.requireNonNull(main.directory()),
+                DatabaseDirectory.cipherOf(main),
+                databases.mainId(),
+                () -> databases.mainState(Authorities.NAMESPACE, Authorities.ENTRY));
         this.metrics = new Metrics(databases, audit);
         closeOnStop.accept(metrics);
         this.admission =

@@ -3,6 +3,7 @@ package io.ibid.server;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.admin.Drain;
 import io.ibid.server.api.ServedDatabase;
@@ -18,7 +19,6 @@ import io.ibid.server.routing.Dispatcher;
 import io.ibid.server.routing.Route;
 import io.ibid.server.routing.RouteTable;
 import io.ibid.server.tls.ListenerAuthority;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -62,13 +62,14 @@ public final class Server implements HttpServer {
 
     /** @param served gives the data routes their view of a database */
     static Server start(OpenDatabase main, ServerOptions options, Function<OpenDatabase, ServedDatabase> served) {
-        ApiKeyFile keyFile = new ApiKeyFile(main.directory());
+        ApiKeyFile keyFile = new ApiKeyFile(main.directory(), main.cipher());
         String given = options.operatorKey();
         ApiKeyFile.Kept key = given != null
                 ? new ApiKeyFile.Kept(ApiKey.of(given), null)
                 : keyFile.readOrGenerate(new SecureRandom());
         LocalDatabases databases = new LocalDatabases(main);
-        Server server = new Server(databases, null, main.directory(), options, key.key()::matches, served);
+        Server server =
+                new Server(databases, null, main.options().in(main.directory()), options, key.key()::matches, served);
         server.generatedApiKey = key.text();
         // Saved only once the port is open: a start that fails never shows its key.
         try {
@@ -91,9 +92,14 @@ public final class Server implements HttpServer {
         String given = options.operatorKey();
         ApiKey givenKey = given == null ? null : ApiKey.of(given);
         ClusterFront front = new ClusterFront(cluster, options.host());
-        Path mainFolder = Objects.requireNonNull(cluster.mainOptions().directory());
+
         Server server = new Server(
-                front.databases(), front, mainFolder, options, front::isOperatorKey, ServedOpenDatabase::new);
+                front.databases(),
+                front,
+                cluster.mainOptions(),
+                options,
+                front::isOperatorKey,
+                ServedOpenDatabase::new);
         try {
             server.generatedApiKey = front.settleOperatorKey(givenKey);
             front.join(server.scheme(), server.host(), server.port());
@@ -107,7 +113,7 @@ public final class Server implements HttpServer {
     private Server(
             Databases databases,
             @Nullable ClusterFront cluster,
-            Path mainFolder,
+            DatabaseOptions main,
             ServerOptions options,
             Predicate<String> isOperatorKey,
             Function<OpenDatabase, ServedDatabase> served) {
@@ -115,8 +121,7 @@ public final class Server implements HttpServer {
         this.cluster = cluster;
         try {
             databases.routeByHostBelow(options.databaseDomains());
-            Features features =
-                    new Features(options, databases, cluster, mainFolder, isOperatorKey, served, resources::push);
+            Features features = new Features(options, databases, cluster, main, isOperatorKey, served, resources::push);
             databases.start();
             this.routes = features.routes;
             this.drain = features.drain;

@@ -46,6 +46,11 @@ public final class ScriptedDatabase implements ServedDatabase {
     }
 
     @Override
+    public boolean isEncrypted() {
+        return false;
+    }
+
+    @Override
     public Path scratchDirectory() {
         return directory;
     }

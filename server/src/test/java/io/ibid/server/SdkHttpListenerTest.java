@@ -7,6 +7,7 @@ import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.CertificateAuthority.HostCertificate;
 import io.ibid.peer.transport.tls.Pem;
@@ -40,7 +41,7 @@ class SdkHttpListenerTest {
     @Test
     void an_application_serves_its_files_over_tls() throws Exception {
         Files.createDirectories(folder.resolve("ditto_auth"));
-        CertificateAuthority authority = CertificateAuthority.open(folder, "shop");
+        CertificateAuthority authority = CertificateAuthority.open(folder, "shop", DataCipher.NONE);
         HostCertificate issued = authority.issueForHosts(
                 List.of("127.0.0.1"), Instant.EPOCH, Instant.now().plusSeconds(3_600));
         String pem = Files.writeString(

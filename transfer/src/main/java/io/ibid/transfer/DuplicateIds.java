@@ -6,6 +6,7 @@ import static io.ibid.transfer.file.TransferThreshold.IMPORT_SUSPECTED_IDS;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.transfer.file.Entry;
 import io.ibid.transfer.file.EntrySource;
 import io.ibid.transfer.file.InputFile;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -37,11 +37,16 @@ import java.util.Set;
 final class DuplicateIds implements AutoCloseable {
     private final long[] hashes = new long[IMPORT_SORTED_IDS.intValue()];
     /** Temporary files, each with as many sorted hashes as the array holds. */
-    private final List<Path> runs = new ArrayList<>();
+    private final List<SealedFile> runs = new ArrayList<>();
 
+    private final boolean isEncrypted;
     private int count;
 
     private record Key(String collection, Value id) {}
+
+    DuplicateIds(boolean isEncrypted) {
+        this.isEncrypted = isEncrypted;
+    }
 
     void add(Entry.Document document) {
         if (document.id().equals(Value.MISSING)) {
@@ -65,9 +70,9 @@ final class DuplicateIds implements AutoCloseable {
     private void spill() {
         Arrays.sort(hashes);
         try {
-            runs.add(Files.createTempFile("ibid-import-", ".ids"));
+            runs.add(SealedFile.temporary(Files.createTempFile("ibid-import-", ".ids"), isEncrypted));
             try (DataOutputStream out =
-                    new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(runs.getLast())))) {
+                    new DataOutputStream(new BufferedOutputStream(runs.getLast().write()))) {
                 for (long hash : hashes) {
                     out.writeLong(hash);
                 }
@@ -107,8 +112,8 @@ final class DuplicateIds implements AutoCloseable {
         List<Run> open = new ArrayList<>(List.of(new Run(new ByteArrayInputStream(inMemory.array()), count)));
         try {
             try {
-                for (Path run : runs) {
-                    open.add(new Run(new BufferedInputStream(Files.newInputStream(run)), hashes.length));
+                for (SealedFile run : runs) {
+                    open.add(new Run(new BufferedInputStream(run.read()), hashes.length));
                 }
                 return merge(open);
             } finally {
@@ -166,8 +171,8 @@ final class DuplicateIds implements AutoCloseable {
     @Override
     public void close() {
         try {
-            for (Path run : runs) {
-                Files.delete(run);
+            for (SealedFile run : runs) {
+                Files.delete(run.path());
             }
         } catch (IOException kept) {
             throw failure(kept);

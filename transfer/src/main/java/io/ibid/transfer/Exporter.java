@@ -103,7 +103,12 @@ public final class Exporter {
         try (DocumentWriter writer = switch (format) {
                     case CSV, TSV ->
                         new CsvDocumentWriter(
-                                out, format == ExportFormat.CSV ? ',' : '\t', isTerminal, scratch, warnings);
+                                out,
+                                format == ExportFormat.CSV ? ',' : '\t',
+                                isTerminal,
+                                scratch,
+                                client.isEncrypted(),
+                                warnings);
                     default -> new JsonDocumentWriter(out, format == ExportFormat.JSON);
                 };
                 DocumentQuery query =

@@ -1,6 +1,8 @@
 package io.ibid.transfer;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.transfer.client.DatabaseClient;
 import io.ibid.transfer.csv.CsvOptions;
 import io.ibid.transfer.csv.CsvSource;
@@ -27,19 +29,22 @@ import java.util.regex.Pattern;
 public final class Importer {
     private static final Pattern JSON_OR_NOTHING = Pattern.compile("\\s*([{\\[]|/[/*]|$)");
 
-    private final Path path;
+    private final SealedFile content;
+    private final boolean isEncrypted;
     private final FileName name;
     private final ImportOptions options;
     private final Feedback feedback;
     private final Warnings warnings = new Warnings();
 
-    public Importer(Path path, ImportOptions options, Feedback feedback) {
-        this(path, FileName.of(path), options, feedback);
+    /** @param isEncrypted whether the database is, and so the temporary files */
+    public Importer(Path path, ImportOptions options, Feedback feedback, boolean isEncrypted) {
+        this(new SealedFile(path, DataCipher.NONE), FileName.of(path), options, feedback, isEncrypted);
     }
 
     /** @param name what the user calls the file, which may be a temporary copy */
-    public Importer(Path path, FileName name, ImportOptions options, Feedback feedback) {
-        this.path = path;
+    public Importer(SealedFile content, FileName name, ImportOptions options, Feedback feedback, boolean isEncrypted) {
+        this.content = content;
+        this.isEncrypted = isEncrypted;
         this.name = name;
         this.options = options;
         this.feedback = feedback;
@@ -54,7 +59,7 @@ public final class Importer {
      */
     public String run(Supplier<? extends DatabaseClient> database) {
         long startedNs = System.nanoTime();
-        try (InputFile file = InputFile.open(path, name, options.encoding(), warnings)) {
+        try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
             EntrySource source = validate(file, new Validation(file, warnings, () -> Optional.of(database.get())));
             BatchWriter writer = new BatchWriter(database.get(), file, options.conflict());
             try (writer;
@@ -70,7 +75,7 @@ public final class Importer {
 
     /** Validates the file without a database; returns the lines that tell what was detected, with the first documents. */
     public List<String> dryRun() {
-        try (InputFile file = InputFile.open(path, name, options.encoding(), warnings)) {
+        try (InputFile file = InputFile.open(content, isEncrypted, name, options.encoding(), warnings)) {
             Validation validation = new Validation(file, warnings, Optional::empty);
             EntrySource source = validate(file, validation);
             List<String> lines = new ArrayList<>();
@@ -89,7 +94,7 @@ public final class Importer {
                 source = detect(file);
             }
             try (Progress progress = watch(file, "checking", validation::documents)) {
-                validation.run(source, options.conflict() == ImportOptions.Conflict.FAIL);
+                validation.run(source, options.conflict() == ImportOptions.Conflict.FAIL, isEncrypted);
             }
             return source;
         } catch (CommandFailure refusal) {

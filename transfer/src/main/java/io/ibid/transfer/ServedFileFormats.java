@@ -2,6 +2,7 @@ package io.ibid.transfer;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.server.transfer.FileFormats;
 import io.ibid.server.transfer.Transfer;
 import io.ibid.transfer.file.FileName;
@@ -21,13 +22,13 @@ import picocli.CommandLine;
 /** Gives a server the formats of {@code import} and {@code export}. A request's query parameters are the options of these commands. */
 public final class ServedFileFormats implements FileFormats {
     @Override
-    public List<String> importFile(Path file, Map<String, String> options, Transfer transfer) {
+    public List<String> importFile(SealedFile file, Map<String, String> options, Transfer transfer) {
         Map<String, String> flags = new TreeMap<>(options);
         FileName name = new FileName(Objects.requireNonNullElse(flags.remove("name"), "the file"));
         ServedTransfer served = new ServedTransfer(transfer);
         try {
             ImportChoice choice = parse(new ImportChoice(), flags);
-            Importer importer = new Importer(file, name, choice.options(), served);
+            Importer importer = new Importer(file, name, choice.options(), served, served.isEncrypted());
             return choice.isDryRun() ? importer.dryRun() : List.of(importer.run(() -> served));
         } catch (CommandFailure | CommandLine.ParameterException refused) {
             throw invalid(refused);

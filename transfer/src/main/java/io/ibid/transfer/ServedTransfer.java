@@ -50,6 +50,11 @@ public final class ServedTransfer implements DatabaseClient, Feedback {
     }
 
     @Override
+    public boolean isEncrypted() {
+        return transfer.isEncrypted();
+    }
+
+    @Override
     public void warn(String sentence) {
         transfer.warn(sentence);
     }

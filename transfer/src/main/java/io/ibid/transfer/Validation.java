@@ -52,8 +52,8 @@ final class Validation {
         this.database = database;
     }
 
-    void run(EntrySource source, boolean requiresUniqueIds) {
-        try (DuplicateIds ids = new DuplicateIds()) {
+    void run(EntrySource source, boolean requiresUniqueIds, boolean isEncrypted) {
+        try (DuplicateIds ids = new DuplicateIds(isEncrypted)) {
             source.read(entry -> {
                 switch (entry) {
                     case Entry.Document document -> {

@@ -42,7 +42,7 @@ class ArchiveJazzerTest implements FuzzTarget {
     public boolean accepts(byte[] input) throws IOException {
         Path file = Files.write(Files.createTempFile("ibid-upload", ""), input);
         try {
-            new Importer(file, ImportOptions.into("c"), TestDatabase.feedback(new StringBuilder())).dryRun();
+            new Importer(file, ImportOptions.into("c"), TestDatabase.feedback(new StringBuilder()), false).dryRun();
             return true;
         } catch (CommandFailure rejected) {
             return false;

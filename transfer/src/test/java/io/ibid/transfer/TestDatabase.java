@@ -80,7 +80,7 @@ final class TestDatabase implements AutoCloseable {
     }
 
     Importer importer(Path file, ImportOptions options) {
-        return new Importer(file, options, feedback());
+        return new Importer(file, options, feedback(), false);
     }
 
     String importFile(Path file, ImportOptions options) {

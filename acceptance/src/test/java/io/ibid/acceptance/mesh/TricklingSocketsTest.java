@@ -14,6 +14,7 @@ import io.ibid.bench.links.Shape;
 import io.ibid.bench.links.ShapingRelay;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
@@ -173,7 +174,8 @@ class TricklingSocketsTest {
         ShapingRelay relay = keep(new ShapingRelay(http.port(), FAST));
         Path ca = Files.writeString(
                 newFolder().resolve("ca.pem"),
-                Pem.of(CertificateAuthority.open(database.directory(), "slow").certificate()));
+                Pem.of(CertificateAuthority.open(database.directory(), "slow", DataCipher.NONE)
+                        .certificate()));
         Ditto near = open(new DittoConfig.Builder("slow")
                 .serverConnect((hasTls ? "https" : "http") + "://127.0.0.1:" + relay.port())
                 .serverCaFile(ca));

@@ -3,6 +3,7 @@ package io.ibid.cli.client;
 import static io.ibid.server.threshold.ServerThreshold.BACKUP_STALL_MS;
 
 import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.server.admin.BackupHandler;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
@@ -22,7 +23,8 @@ public final class BackupDownload {
      * @throws IOException when {@code out} fails
      * @throws CommandFailure when the server refuses, falls silent or goes away
      */
-    public static void run(ApiClient api, boolean isOneDatabase, OutputStream out) throws IOException {
+    public static void run(ApiClient api, boolean isOneDatabase, boolean mustBeEncrypted, OutputStream out)
+            throws IOException {
         String path = "backup?errors=inline" + (isOneDatabase ? "&scope=database" : "");
         HttpResponse<InputStream> response =
                 api.send(api.request(path).timeout(Duration.ofMillis(BACKUP_STALL_MS.value())), new Cancellation());
@@ -30,6 +32,14 @@ public final class BackupDownload {
             throw api.refusal(response);
         }
         try {
+            if (mustBeEncrypted
+                    && response.headers()
+                            .firstValue(BackupHandler.ENCRYPTED_HEADER)
+                            .isEmpty()) {
+                throw CommandFailure.failure("--encryption-key was given, but " + api.origin()
+                        + " is not encrypted, and its backup would not be;"
+                        + " encrypt its folder with convert --new-encryption-key");
+            }
             byte[] block = new byte[BLOCK_BYTES];
             for (int count = read(api, response, block); count >= 0; count = read(api, response, block)) {
                 out.write(block, 0, count);

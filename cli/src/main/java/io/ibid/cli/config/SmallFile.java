@@ -40,6 +40,10 @@ public final class SmallFile {
         if (CONFIG_FILE_BYTES.isExceededBy(bytes.length)) {
             throw new IOException("it is larger than " + CONFIG_FILE_BYTES.value() + " bytes");
         }
+        return decode(bytes);
+    }
+
+    public static String decode(byte[] bytes) throws IOException {
         try (Reader reader = new YamlUnicodeReader(new ByteArrayInputStream(bytes))) {
             StringWriter text = new StringWriter();
             reader.transferTo(text);

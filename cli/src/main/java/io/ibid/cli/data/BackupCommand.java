@@ -3,14 +3,15 @@ package io.ibid.cli.data;
 import io.ibid.cli.client.ApiClient;
 import io.ibid.cli.client.BackupDownload;
 import io.ibid.cli.options.DataFolder;
+import io.ibid.cli.options.EncryptionOption;
 import io.ibid.cli.options.ServerChoice;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.runtime.backup.BackupFile;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.BackupWriter;
 import io.ibid.peer.runtime.backup.Manifest;
-import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.server.database.DatabaseCatalog;
 import io.ibid.transfer.message.CommandFailure;
@@ -43,7 +44,8 @@ import picocli.CommandLine.Spec;
             "Back up a running server or peer, or the data folder of a stopped one.",
             "The backup holds one consistent moment of each database, with its attachments, keys and settings. The operator"
                     + " key backs up all databases, and an admin key its own.",
-            "The file holds private keys and is not encrypted; only its owner can read it."
+            "The file holds private keys; only its owner can read it. If the databases are encrypted, so is the file, with the same"
+                    + " key. With --url, --encryption-key is optional, and verifies that the key opens the file."
         },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid backup monday.backup --url http://127.0.0.1:4080 --api-key KEY")
@@ -69,6 +71,9 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(names = "--force", description = "Replace FILE if it exists, once the new backup is complete.")
     private boolean force;
 
+    @Mixin
+    private EncryptionOption encryption = new EncryptionOption();
+
     @Spec
     private CommandSpec spec;
 
@@ -77,11 +82,10 @@ public final class BackupCommand implements Callable<Integer> {
         checkSource();
         try {
             Path target = target();
-            Manifest manifest = writeVerified(target);
+            String content = writeVerified(target);
             spec.commandLine()
                     .getOut()
-                    .println("backed up " + describe(manifest) + " to " + file + " (" + Count.bytes(Files.size(target))
-                            + ")");
+                    .println("backed up " + content + " to " + file + " (" + Count.bytes(Files.size(target)) + ")");
             return 0;
         } catch (IOException e) {
             throw CommandFailure.failure("cannot write the backup " + file + ": " + FileErrors.reason(e));
@@ -123,7 +127,8 @@ public final class BackupCommand implements Callable<Integer> {
         return file.toRealPath();
     }
 
-    private Manifest writeVerified(Path target) throws IOException {
+    /** Returns what the backup holds. */
+    private String writeVerified(Path target) throws IOException {
         String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
         Path partial = target.resolveSibling(target.getFileName() + "." + unique + ".partial");
         DurableFile.createOwnerOnly(partial);
@@ -133,9 +138,9 @@ public final class BackupCommand implements Callable<Integer> {
                 write(out);
                 out.getFD().sync();
             }
-            Manifest manifest = verify(partial);
+            String content = verify(partial);
             DurableFile.move(partial, target()); // the name may have been taken meanwhile
-            return manifest;
+            return content;
         } finally {
             Files.deleteIfExists(partial);
         }
@@ -144,14 +149,14 @@ public final class BackupCommand implements Callable<Integer> {
     private void write(OutputStream out) throws IOException {
         if (data == null) {
             try (ApiClient api = server.connect(database)) {
-                BackupDownload.run(api, database != null, out);
+                BackupDownload.run(api, database != null, encryption.key() != null, out);
             }
             return;
         }
         List<BackupSource> sources = new ArrayList<>();
         try {
             for (String id : databasesIn(data)) {
-                sources.add(BackupSource.ofFolder(DatabaseOptions.peer(DataFolder.of(data, id), id)));
+                sources.add(BackupSource.ofFolder(encryption.forFolder(DataFolder.of(data, id), id)));
             }
             if (database == null) {
                 listReplicas(data, sources);
@@ -187,10 +192,13 @@ public final class BackupCommand implements Callable<Integer> {
         }
     }
 
-    private Manifest verify(Path partial) throws IOException {
-        try (BackupFile backup = BackupFile.open(partial)) {
-            return backup.manifest();
+    private String verify(Path partial) throws IOException {
+        try (BackupFile backup = BackupFile.open(partial, encryption.key())) {
+            return describe(backup.manifest()) + (backup.isEncrypted() ? ", encrypted," : "");
         } catch (IbidException e) {
+            if (e.code() == ErrorCode.ENCRYPTION_KEY_REQUIRED) { // the checksum is verified by now
+                return "the encrypted data";
+            }
             throw CommandFailure.failure("discarded the new backup " + file + ": " + e.getMessage());
         }
     }

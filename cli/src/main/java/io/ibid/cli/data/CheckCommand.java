@@ -1,6 +1,7 @@
 package io.ibid.cli.data;
 
 import io.ibid.cli.options.DataFolder;
+import io.ibid.cli.options.EncryptionOption;
 import io.ibid.cli.options.FormatOption;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -55,6 +56,9 @@ public final class CheckCommand implements Callable<Integer> {
                             + " The damaged files are kept. Needs free space of twice the store's size.")
     private boolean salvage;
 
+    @Mixin
+    private EncryptionOption encryption = new EncryptionOption();
+
     @Spec
     private CommandSpec spec;
 
@@ -64,8 +68,8 @@ public final class CheckCommand implements Callable<Integer> {
         if (!Files.isDirectory(folder)) {
             throw CommandFailure.failure("there is no database " + databaseId + " in " + data);
         }
-        DatabaseOptions options = DatabaseOptions.peer(folder, databaseId);
-        List<Finding> findings = salvage ? salvageIfDamaged(folder, options) : check(options);
+        DatabaseOptions options = encryption.forFolder(folder, databaseId);
+        List<Finding> findings = salvage ? salvageIfDamaged(options) : check(options);
         if (!findings.isEmpty()) {
             String remedy = salvage
                     ? "; the salvage could not repair them, restore the folder from a backup"
@@ -94,7 +98,7 @@ public final class CheckCommand implements Callable<Integer> {
     }
 
     /** Returns what is still wrong afterwards. */
-    private List<Finding> salvageIfDamaged(Path folder, DatabaseOptions options) {
+    private List<Finding> salvageIfDamaged(DatabaseOptions options) {
         try {
             if (check(options).isEmpty()) {
                 return List.of();
@@ -105,7 +109,7 @@ public final class CheckCommand implements Callable<Integer> {
             }
             // The salvage meets the same damage, and reports it.
         }
-        Salvage.Outcome outcome = Salvage.run(folder, options.databaseId());
+        Salvage.Outcome outcome = Salvage.run(options);
         for (String loss : outcome.losses()) {
             print(loss, Value.Struct.builder().put("loss", Value.of(loss)).build());
         }

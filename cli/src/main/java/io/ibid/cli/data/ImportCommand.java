@@ -54,7 +54,7 @@ public final class ImportCommand implements Callable<Integer> {
         ImportOptions options = choice.options();
         Feedback feedback =
                 new TerminalFeedback(spec.commandLine().getErr(), Console.showsProgress(), new Cancellation());
-        Importer importer = new Importer(file, options, feedback);
+        Importer importer = new Importer(file, options, feedback, database.isEncrypted());
         if (choice.isDryRun()) {
             importer.dryRun().forEach(out::println);
         } else {

@@ -1,5 +1,7 @@
 package io.ibid.cli.data;
 
+import io.ibid.cli.options.EncryptionOption;
+import io.ibid.cli.terminal.Console;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.backup.BackupFile;
 import io.ibid.peer.runtime.backup.Manifest;
@@ -17,6 +19,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,7 +31,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Verify a backup and restore its databases into a data folder.",
             "No database appears before all have passed the integrity check, and none that exists is replaced. When devices"
-                    + " reconnect, they send again what came after the backup."
+                    + " reconnect, they send again what came after the backup.",
+            "With --encryption-key the restored databases are encrypted, even if the backup is not."
         },
         footerHeading = "%nExample:%n",
         footer = "  ./ibid restore monday.backup --data /var/lib/ibid")
@@ -55,6 +59,9 @@ public final class RestoreCommand implements Callable<Integer> {
                     "Delete every API key and the generated operator key, and revoke every earlier login, so that nothing that was revoked after the backup works again.")
     private boolean voidsCredentials;
 
+    @Mixin
+    private EncryptionOption encryption = new EncryptionOption();
+
     @Spec
     private CommandSpec spec;
 
@@ -63,7 +70,13 @@ public final class RestoreCommand implements Callable<Integer> {
         if (!Files.isRegularFile(file)) {
             throw failure(Files.exists(file) ? "it is a folder, pipe or device, not a file" : "no such file");
         }
-        try (BackupFile backup = BackupFile.open(file)) {
+        try (BackupFile backup = BackupFile.open(file, encryption.key())) {
+            if (encryption.isGiven() && !backup.isEncrypted()) {
+                Console.warning(
+                        spec.commandLine().getErr(),
+                        file
+                                + " is not encrypted, so the key does not prove its origin; the restored databases will be encrypted");
+            }
             List<String> notes = Restore.run(
                     backup,
                     data,

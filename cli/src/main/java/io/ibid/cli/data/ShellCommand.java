@@ -19,6 +19,7 @@ import picocli.CommandLine.Spec;
             "Without a terminal, it runs the statements on stdin, separated by semicolons, and stops with exit code 1 at"
                     + " the first failure.",
             "The history is saved in ~/.ibid_history, or in the file named by the environment variable IBID_HISTORY."
+                    + " With --encryption-key, none is saved."
         },
         footerHeading = "%nExamples:%n",
         footer = {

@@ -5,7 +5,6 @@ import io.ibid.cli.client.HttpStatementClient;
 import io.ibid.cli.client.LocalStatementClient;
 import io.ibid.cli.client.StatementClient;
 import io.ibid.peer.runtime.OpenDatabase;
-import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -23,6 +22,9 @@ public final class DatabaseChoice {
             paramLabel = "DIR",
             description = "A local data folder. No other process may have the database open.")
     private @Nullable String data;
+
+    @Mixin
+    private EncryptionOption encryption = new EncryptionOption();
 
     @Mixin
     private ServerChoice server = new ServerChoice();
@@ -101,6 +103,10 @@ public final class DatabaseChoice {
             throw CommandFailure.usage("name a database with --data DIR or with --url URL");
         }
         if (data == null) {
+            if (encryption.isGiven()) {
+                throw CommandFailure.usage(
+                        "--encryption-key can only be used with --data DIR; a server has its key already");
+            }
             return null;
         }
         if (server.hasUrlOption()) {
@@ -110,9 +116,13 @@ public final class DatabaseChoice {
         return DataFolder.of(data, database == null ? DataFolder.DATABASE : database);
     }
 
-    private static OpenDatabase local(Path folder) {
+    public boolean isEncrypted() {
+        return encryption.isGiven();
+    }
+
+    private OpenDatabase local(Path folder) {
         return OpenDatabase.open(
-                DatabaseOptions.peer(folder, folder.getFileName().toString()));
+                encryption.forFolder(folder, folder.getFileName().toString()));
     }
 
     /** A client for the routes of the server or peer at the URL, which the caller closes; null if the options name a folder. */

@@ -3,6 +3,7 @@ package io.ibid.cli.service;
 import io.ibid.cli.config.Secret;
 import io.ibid.cli.options.Address;
 import io.ibid.cli.options.DataFolder;
+import io.ibid.cli.options.EncryptionOption;
 import io.ibid.cli.options.TrafficOptions;
 import io.ibid.cli.terminal.Installation;
 import io.ibid.core.error.IbidException;
@@ -66,13 +67,17 @@ final class ServingOptions {
     private @Nullable Path sharedKey;
 
     @Mixin
+    private EncryptionOption encryption = new EncryptionOption();
+
+    @Mixin
     private TlsOptions tls = new TlsOptions();
 
     @Mixin
     private TrafficOptions traffic = new TrafficOptions();
 
     /** What the database is opened with, in addition. */
-    DatabaseOptions secured(DatabaseOptions options) {
+    DatabaseOptions secured(DatabaseOptions plain) {
+        DatabaseOptions options = plain.encryptedWith(encryption.key());
         Path file = sharedKey;
         if (file == null) {
             return options;

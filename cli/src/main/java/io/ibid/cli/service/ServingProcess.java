@@ -41,7 +41,7 @@ final class ServingProcess implements AutoCloseable {
                 .max(Comparator.naturalOrder())
                 .ifPresent(log::setMinimum);
         Logs.install(log);
-        log.open(folder, () -> LogRotation.of(database.parameters()));
+        log.open(folder, () -> LogRotation.of(database.parameters()), database.cipher());
         lifecycle.own(() -> log.close(folder));
     }
 

@@ -18,7 +18,7 @@ public final class Shell {
     /** Serves whoever sits at this process's terminal until they leave. */
     public static void atTerminal(StatementClient client, OutputFormat format) {
         try (Terminal terminal = FullScreen.systemTerminal()) {
-            at(terminal, client, format, HistoryFile.ofUser());
+            at(terminal, client, format, client.isEncrypted() ? new HistoryFile(null) : HistoryFile.ofUser());
         } catch (IOException broken) {
             throw CommandFailure.failure("the terminal cannot be used: " + broken.getMessage());
         }

@@ -26,7 +26,8 @@ final class Transfer {
         Importer importer = new Importer(
                 path(words.get(0)),
                 ImportOptions.into(words.size() == 2 ? words.get(1) : null),
-                feedback(session, true));
+                feedback(session, true),
+                session.client().isEncrypted());
         session.screen().out().println(importer.run(session::client));
     }
 

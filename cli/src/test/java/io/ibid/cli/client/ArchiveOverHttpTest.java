@@ -55,7 +55,7 @@ class ArchiveOverHttpTest {
             fill(source, AttachmentToken.of(held.id(), held.length(), Value.Struct.EMPTY));
 
             overHttp(from, client -> new Exporter(client, null, "", feedback).write(archive, ExportFormat.IBID, false));
-            overHttp(to, client -> new Importer(archive, ImportOptions.into(null), feedback).run(() -> client));
+            overHttp(to, client -> new Importer(archive, ImportOptions.into(null), feedback, false).run(() -> client));
 
             assertThat(warnings.toString()).isEmpty();
             for (String query : List.of(
@@ -86,7 +86,8 @@ class ArchiveOverHttpTest {
 
             try (StatementClient shop = new HttpStatementClient(
                     new ApiClient(operator.origin(), null, ((Value.Text) key.get("key")).value()))) {
-                assertThatThrownBy(() -> new Importer(archive, ImportOptions.into(null), feedback).run(() -> shop))
+                assertThatThrownBy(
+                                () -> new Importer(archive, ImportOptions.into(null), feedback, false).run(() -> shop))
                         .hasMessageContainingAll(
                                 "may not write the document \"a\" of one, two", "Nothing was imported");
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
@@ -79,7 +80,7 @@ final class ForwardProxyTest {
                 PasswordProxy proxy = new PasswordProxy("till", PASSWORD, server.server.port())) {
             Path ca = Files.writeString(
                     folder.resolve("ca.pem"),
-                    Pem.of(CertificateAuthority.open(server.database.directory(), "demo")
+                    Pem.of(CertificateAuthority.open(server.database.directory(), "demo", DataCipher.NONE)
                             .certificate()));
             // The URL has the proxy's port, where no TLS is spoken: only a tunnel reaches the server.
             String output = Command.java(

@@ -66,6 +66,11 @@ public final class ClusterNode implements Cluster, AutoCloseable {
      */
     public static ClusterNode open(NodeOptions options) {
         options.kafka().warnings().forEach(warning -> LOG.warn("{}", warning));
+        if (options.main().encryptionKey() != null) {
+            LOG.warn(
+                    "--encryption-key covers this server's folder and backups, but not the log in Kafka or the object store:"
+                            + " the cluster key encrypts those, so guard it as well. Change feeds are not encrypted");
+        }
         DatabaseDirectory.Lock lock = ReplicaFolder.lockDataFolder(options.dataFolder());
         try {
             return new ClusterNode(options, lock, Connection.open(options));

@@ -44,7 +44,7 @@ record DataFolder(NodeOptions options) {
 
     /** See {@link ReplicaFolder#prepare}. */
     void prepare(Create database) {
-        ReplicaFolder.prepare(options.folder(database.id()), database.id(), marker(database), database.keyFiles());
+        ReplicaFolder.prepare(options.database(database.id()), marker(database), database.keyFiles());
     }
 
     /** Sets the store aside if its log was replaced by a recovery. The replica must be closed. */
@@ -52,7 +52,7 @@ record DataFolder(NodeOptions options) {
         Path folder = options.folder(database.id());
         Marker found = ReplicaFolder.marker(folder);
         if (found != null && state.recoveries().predecessors(database.topic()).contains(found.topic())) {
-            Path kept = ReplicaFolder.setAside(folder, database.id(), marker(database), database.keyFiles());
+            Path kept = ReplicaFolder.setAside(options.database(database.id()), marker(database), database.keyFiles());
             LOG.warn(
                     "The database {} was recovered. Its former store on this server is in {}, until you delete it",
                     database.id(),

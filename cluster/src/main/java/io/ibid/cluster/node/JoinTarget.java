@@ -4,6 +4,7 @@ import io.ibid.cluster.control.ControlRecord.Create;
 import io.ibid.cluster.control.ControlState;
 import io.ibid.cluster.control.Topics;
 import io.ibid.cluster.objects.Join;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.auth.ApiKeyFile;
@@ -40,12 +41,12 @@ record JoinTarget(Topics topics, Catalog catalog) implements Join.Cluster {
 
     /** The operator key comes first, so that a crash in between cannot lose it. */
     @Override
-    public boolean publish(String databaseId, String topic, Path folder) {
-        ApiKey saved = new ApiKeyFile(folder).read();
+    public boolean publish(String databaseId, String topic, Path folder, DataCipher cipher) {
+        ApiKey saved = new ApiKeyFile(folder, cipher).read();
         if (saved != null && !catalog.proposeOperatorKey(saved)) {
             LOG.warn(
                     "The cluster has an operator key, so the one that was generated for {} is no longer valid", folder);
         }
-        return catalog.publish(new Create(databaseId, topic, ReplicaFolder.keyFiles(folder, databaseId)));
+        return catalog.publish(new Create(databaseId, topic, ReplicaFolder.keyFiles(folder, databaseId, cipher)));
     }
 }

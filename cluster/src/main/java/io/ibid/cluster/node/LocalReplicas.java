@@ -189,7 +189,7 @@ final class LocalReplicas implements Membership.Replicas {
     private void openReplica(ReplicaSlot slot) {
         String id = slot.database().id();
         String topic = slot.database().topic();
-        DatabaseObjects shared = objects.forDatabase(id, topic, options.folder(id));
+        DatabaseObjects shared = objects.forDatabase(options.database(id), topic);
         Replica replica;
         try {
             replica = Replica.open(

@@ -8,6 +8,7 @@ import io.ibid.cluster.placement.ServerInfo;
 import io.ibid.cluster.replica.ReplicaStatus;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.Release;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.server.auth.ApiKey;
 import io.ibid.server.auth.ApiKeyFile;
 import io.ibid.server.forward.Member;
@@ -47,7 +48,8 @@ final class Participation implements AutoCloseable {
     Participation(NodeOptions options, Connection connection, ClusterMeters meters, Member self) {
         this.self = self;
         this.catalog = connection.catalog();
-        this.operatorKeyFile = new ApiKeyFile(new DataFolder(options).main());
+        this.operatorKeyFile =
+                new ApiKeyFile(new DataFolder(options).main(), DatabaseDirectory.cipherOf(options.main()));
         this.replicas = new LocalReplicas(options, connection, meters, self);
         this.status = new StatusRequests(self, replicas);
         ServerInfo info = new ServerInfo(

@@ -128,8 +128,9 @@ final class Recovery {
         String topic = catalog.createTopic(database.id());
         LOG.warn("Copying the chosen history of the database {} into the new topic {}", database.id(), topic);
         try {
-            Batch lostContents =
-                    connection.objects().copyAttachments(state, options.folder(database.id()), database.topic(), topic);
+            Batch lostContents = connection
+                    .objects()
+                    .copyAttachments(state, options.database(database.id()), database.topic(), topic);
             try (LogImport log = new LogImport(connection.openLog(options, topic))) {
                 log.write(state);
                 log.write(lostContents);

@@ -10,8 +10,8 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.Metadata;
-import io.ibid.peer.runtime.folder.FileBlobs;
-import java.nio.file.Path;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.FolderBlobs;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -94,8 +94,8 @@ public final class ClusterObjects implements AutoCloseable {
      *
      * @param topic holds the database's log, and names its objects
      */
-    public DatabaseObjects forDatabase(String databaseId, String topic, Path folder) {
-        return new DatabaseObjects(this, databaseId, topic, folder);
+    public DatabaseObjects forDatabase(DatabaseOptions database, String topic) {
+        return new DatabaseObjects(this, database, topic);
     }
 
     /** Where this server has the object store, without secrets; null if it has none. */
@@ -132,10 +132,10 @@ public final class ClusterObjects implements AutoCloseable {
     }
 
     /** Gives a new topic the attachment files of a store, and returns the write that must follow the store. See {@link SharedAttachments#inherit}. */
-    public Batch copyAttachments(Snapshot state, Path folder, String oldTopic, String newTopic) {
+    public Batch copyAttachments(Snapshot state, DatabaseOptions database, String oldTopic, String newTopic) {
         return Metadata.checkFormat(state)
                 ? new SharedAttachments(store, newTopic)
-                        .inherit(state, FileBlobs.inDatabase(folder), new SharedAttachments(store, oldTopic))
+                        .inherit(state, FolderBlobs.of(database), new SharedAttachments(store, oldTopic))
                 : new Batch();
     }
 

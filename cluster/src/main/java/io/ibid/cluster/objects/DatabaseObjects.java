@@ -12,10 +12,13 @@ import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.FolderBlobs;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -29,6 +32,7 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
     private final ClusterObjects cluster;
     private final String databaseId;
     private final String topic;
+    private final DatabaseOptions options;
     private final Path folder;
     private final Checkpoints checkpoints;
     private final Checkpoints briefly;
@@ -39,16 +43,17 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
     private volatile boolean isClosed;
     private final AtomicBoolean hasListed = new AtomicBoolean();
 
-    DatabaseObjects(ClusterObjects cluster, String databaseId, String topic, Path folder) {
+    DatabaseObjects(ClusterObjects cluster, DatabaseOptions options, String topic) {
         this.cluster = cluster;
-        this.databaseId = databaseId;
+        this.options = options;
+        this.databaseId = options.databaseId();
         this.topic = topic;
-        this.folder = folder;
+        this.folder = Objects.requireNonNull(options.directory());
         SharedStore store = cluster.store().until(() -> isClosed);
         this.checkpoints = new Checkpoints(store, topic);
         this.briefly = new Checkpoints(store.brief(), topic);
         this.attachments = new SharedAttachments(store, topic);
-        this.files = new LocalFiles(folder);
+        this.files = new LocalFiles(FolderBlobs.of(options));
     }
 
     /** Starts to download and erase attachments, and to write checkpoints whenever the replica leads. Call it once. */
@@ -142,7 +147,7 @@ public final class DatabaseObjects implements ReplicaObjects, AutoCloseable {
                 if (Metadata.checkFormat(state.snapshot())
                         && Metadata.applying(state.snapshot()) == null
                         && downloadFiles(started, state.snapshot())) {
-                    return BackupSource.ofSnapshot(databaseId, folder, files.blobs(), state.snapshot());
+                    return BackupSource.ofSnapshot(options, files.blobs(), state.snapshot());
                 }
             } catch (RuntimeException e) {
                 state.close();

@@ -3,6 +3,7 @@ package io.ibid.cluster.objects;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
@@ -50,7 +51,7 @@ public final class Join {
          *
          * @return false if the id is taken
          */
-        boolean publish(String databaseId, String topic, Path folder);
+        boolean publish(String databaseId, String topic, Path folder, DataCipher cipher);
     }
 
     private Join() {}

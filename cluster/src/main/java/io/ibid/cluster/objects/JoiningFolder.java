@@ -12,7 +12,7 @@ import io.ibid.core.store.image.Residence;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.folder.FileBlobs;
+import io.ibid.peer.runtime.folder.FolderBlobs;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import java.nio.file.Path;
 import java.util.Objects;
@@ -106,7 +106,7 @@ final class JoiningFolder {
 
     private void uploadAttachments(Checkpoint contents, String topic) {
         SharedAttachments attachments = new SharedAttachments(objects.store(), topic);
-        Blobs local = FileBlobs.inDatabase(path);
+        Blobs local = FolderBlobs.of(options);
         try {
             contents.forEachFile(
                     (id, length) -> attachments.upload(local, id.toString(), SharedAttachments.IMPORT_TERM));
@@ -129,7 +129,7 @@ final class JoiningFolder {
                     throw refusal("it was changed after it had been copied into the cluster");
                 }
             }
-            if (!isPublished() && !cluster.publish(id(), shipped.topic(), path)) {
+            if (!isPublished() && !cluster.publish(id(), shipped.topic(), path, DatabaseDirectory.cipherOf(options))) {
                 throw idTaken();
             }
             ReplicaFolder.mark(path, new ReplicaFolder.Marker(shipped.clusterId(), shipped.topic()));

@@ -1,8 +1,7 @@
 package io.ibid.cluster.objects;
 
 import io.ibid.core.env.Blobs;
-import io.ibid.peer.runtime.folder.FileBlobs;
-import java.nio.file.Path;
+import io.ibid.peer.runtime.folder.FolderBlobs;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -14,8 +13,7 @@ import java.util.function.Predicate;
  * files whose objects are gone, and an upload the file that it is sending. Thread-safe.
  */
 final class LocalFiles {
-    private final Path folder;
-    private final Blobs blobs;
+    private final FolderBlobs blobs;
 
     /** The files that may have no row. */
     private final Set<String> suspects = new HashSet<>();
@@ -25,9 +23,8 @@ final class LocalFiles {
 
     private int backups;
 
-    LocalFiles(Path folder) {
-        this.folder = folder;
-        this.blobs = FileBlobs.inDatabase(folder);
+    LocalFiles(FolderBlobs blobs) {
+        this.blobs = blobs;
     }
 
     Blobs blobs() {
@@ -88,7 +85,7 @@ final class LocalFiles {
     }
 
     synchronized void suspectAll() {
-        suspects.addAll(FileBlobs.namesInDatabase(folder));
+        suspects.addAll(blobs.names());
     }
 
     /** The files that {@link #settle} should decide on. */

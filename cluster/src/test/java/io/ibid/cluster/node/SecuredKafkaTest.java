@@ -7,6 +7,7 @@ import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.cluster.control.Topics;
 import io.ibid.cluster.node.TestCluster.Node;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.testbed.KafkaJars;
@@ -120,7 +121,7 @@ class SecuredKafkaTest {
 
     private static CertificateAuthority authority(String name) throws IOException {
         Files.createDirectories(root.resolve(name).resolve("ditto_auth"));
-        CertificateAuthority authority = CertificateAuthority.open(root.resolve(name), name);
+        CertificateAuthority authority = CertificateAuthority.open(root.resolve(name), name, DataCipher.NONE);
         Files.writeString(root.resolve(name + ".pem"), Pem.of(authority.certificate()));
         return authority;
     }

@@ -13,6 +13,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.backup.BackupFile;
 import io.ibid.peer.runtime.backup.BackupSource;
@@ -106,9 +107,9 @@ class JoinTest {
             }
 
             @Override
-            public boolean publish(String id, String topic, Path from) {
+            public boolean publish(String id, String topic, Path from, DataCipher cipher) {
                 observer.accept("publishing " + id);
-                boolean hasWon = cluster.publish(id, topic, from);
+                boolean hasWon = cluster.publish(id, topic, from, cipher);
                 observer.accept("published " + id);
                 return hasWon;
             }
@@ -203,7 +204,7 @@ class JoinTest {
         } finally {
             sources.forEach(BackupSource::close);
         }
-        try (BackupFile backup = BackupFile.open(file)) {
+        try (BackupFile backup = BackupFile.open(file, null)) {
             Restore.run(backup, folder.resolve("alone"), Restore.OnDamage.REFUSE);
             Restore.run(backup, folder.resolve("second/restored"), Restore.OnDamage.REFUSE);
         }

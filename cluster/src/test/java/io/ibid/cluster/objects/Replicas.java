@@ -12,6 +12,7 @@ import io.ibid.cluster.replica.ReplicaStatus;
 import io.ibid.cluster.replica.StoreHash;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -108,8 +109,8 @@ final class Replicas implements Join.Cluster, AutoCloseable {
     }
 
     @Override
-    public boolean publish(String id, String topic, Path folder) {
-        return databases.putIfAbsent(id, new Listed(topic, ReplicaFolder.keyFiles(folder, id))) == null;
+    public boolean publish(String id, String topic, Path folder, DataCipher cipher) {
+        return databases.putIfAbsent(id, new Listed(topic, ReplicaFolder.keyFiles(folder, id, cipher))) == null;
     }
 
     /** Waits until the log no longer has the offset. */
@@ -137,8 +138,7 @@ final class Replicas implements Join.Cluster, AutoCloseable {
     Server start(String server, String id, ClusterObjects objects) {
         Listed listed = databases.get(id);
         DatabaseOptions options = options(server, id);
-        ReplicaFolder.prepare(
-                options.directory(), id, new ReplicaFolder.Marker(key.clusterId(), listed.topic()), listed.keyFiles());
+        ReplicaFolder.prepare(options, new ReplicaFolder.Marker(key.clusterId(), listed.topic()), listed.keyFiles());
         Server started = new Server(server, options, listed.topic(), objects);
         closings.push(started::close);
         return started;
@@ -153,7 +153,7 @@ final class Replicas implements Join.Cluster, AutoCloseable {
 
         Server(String name, DatabaseOptions options, String topic, ClusterObjects cluster) {
             this.options = options;
-            this.objects = cluster.forDatabase(options.databaseId(), topic, options.directory());
+            this.objects = cluster.forDatabase(options, topic);
             this.replica = Replica.open(options, name, new KafkaLog(kafka, key, topic), objects, this);
             objects.start(replica);
         }

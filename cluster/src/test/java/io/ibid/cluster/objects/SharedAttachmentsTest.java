@@ -20,11 +20,12 @@ import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.folder.FileBlobs;
+import io.ibid.peer.runtime.folder.FolderBlobs;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -70,7 +71,10 @@ class SharedAttachmentsTest {
 
         Leader(long term) {
             this.term = term;
-            this.blobs = new SharedBlobs(attachments, new LocalFiles(folder.resolve("server" + term)), term);
+            this.blobs = new SharedBlobs(
+                    attachments,
+                    new LocalFiles(FolderBlobs.inDatabase(folder.resolve("server" + term), DataCipher.NONE)),
+                    term);
         }
 
         void upload() {
@@ -151,7 +155,7 @@ class SharedAttachmentsTest {
             id = held.id();
         }
         Path file = folder.resolve("shop/ditto_attachments/" + id);
-        Blobs local = FileBlobs.inDatabase(folder.resolve("shop"));
+        Blobs local = FolderBlobs.inDatabase(folder.resolve("shop"), DataCipher.NONE);
         SharedAttachments old = new SharedAttachments(store, "old");
         SharedAttachments empty = new SharedAttachments(store, "empty");
         SharedAttachments next = new SharedAttachments(store, "next");

@@ -31,7 +31,7 @@ final class TestReplica implements Replica.Listener, AutoCloseable {
 
     TestReplica(Path data, String name, ReplicationLog log, ReplicaObjects objects) {
         Path folder = data.resolve(name);
-        ReplicaFolder.prepare(folder, "app", new ReplicaFolder.Marker("test", log.name()), KEYS);
+        ReplicaFolder.prepare(DatabaseOptions.peer(folder, "app"), new ReplicaFolder.Marker("test", log.name()), KEYS);
         this.replica = Replica.open(options(folder), name, log, objects, this);
     }
 

@@ -74,14 +74,25 @@ final class PartialDownload implements AutoCloseable {
         for (int chunk = saved.nextSetBit(0);
                 chunk >= 0 && chunk < shape.chunks();
                 chunk = saved.nextSetBit(chunk + 1)) {
-            if (leaves.has(Shape.page(chunk)) && Shape.offset(chunk) + shape.chunkBytes(chunk) <= length) {
-                read(chunk, buffer);
-                int chunkBytes = shape.chunkBytes(chunk);
-                if (leaves.isChunk(hash, chunk, buffer, buffer.length - chunkBytes, chunkBytes)) {
-                    arrived(chunk);
-                }
+            if (leaves.has(Shape.page(chunk))
+                    && Shape.offset(chunk) + shape.chunkBytes(chunk) <= length
+                    && isIntact(hash, chunk, buffer)) {
+                arrived(chunk);
             }
         }
+    }
+
+    private boolean isIntact(TreeHash hash, int chunk, byte[] buffer) {
+        try {
+            read(chunk, buffer);
+        } catch (IbidException e) {
+            if (e.code() != ErrorCode.STORE_CORRUPT) {
+                throw e;
+            }
+            return false; // an encrypted file finds the damage before the hash does
+        }
+        int chunkBytes = shape.chunkBytes(chunk);
+        return leaves.isChunk(hash, chunk, buffer, buffer.length - chunkBytes, chunkBytes);
     }
 
     byte[] root() {

@@ -8,7 +8,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
-import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,12 +37,14 @@ public final class NeighbourFile {
     private record Contents(int port, List<Entry> entries) {}
 
     private final Path file;
+    private final DataCipher cipher;
     private Contents contents;
 
     /** Reads the file, if there is one. */
-    public NeighbourFile(Path file) {
+    public NeighbourFile(Path file, DataCipher cipher) {
+        this.cipher = cipher;
         this.file = file;
-        this.contents = read(file);
+        this.contents = read(file, cipher);
     }
 
     /** The port that was announced last; 0 if none was. */
@@ -94,7 +96,7 @@ public final class NeighbourFile {
                 .build();
         try {
             Files.createDirectories(file.toAbsolutePath().getParent());
-            DurableFile.write(file, Json.write(json).getBytes(StandardCharsets.UTF_8), true);
+            cipher.writeFile(file, Json.write(json).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             log.warn("Cannot save the neighbours in {}; a restart will wait for multicast: {}", file, e.getMessage());
         }
@@ -112,9 +114,9 @@ public final class NeighbourFile {
                 .build();
     }
 
-    private static Contents read(Path file) {
+    private static Contents read(Path file, DataCipher cipher) {
         try {
-            if (Json.parse(Files.readAllBytes(file)) instanceof Value.Struct json
+            if (Json.parse(cipher.readFile(file)) instanceof Value.Struct json
                     && json.get("port") instanceof Value.Int(long port)
                     && port == (port & 0xffff)
                     && json.get("neighbours") instanceof Value.Array(List<Value> entries)) {

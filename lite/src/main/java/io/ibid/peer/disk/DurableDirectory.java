@@ -25,7 +25,7 @@ public final class DurableDirectory {
     }
 
     /** Makes the name of a file or directory durable. */
-    static void syncName(Path file) throws IOException {
+    public static void syncName(Path file) throws IOException {
         Path parent = file.toAbsolutePath().getParent();
         if (parent != null) {
             sync(parent);

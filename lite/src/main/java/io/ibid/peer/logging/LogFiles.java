@@ -4,7 +4,10 @@ import static io.ibid.peer.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
 import static io.ibid.peer.threshold.SdkThreshold.LOG_EXPORT_BYTES;
 import static io.ibid.peer.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedLines;
 import java.io.BufferedInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -40,6 +43,7 @@ final class LogFiles implements AutoCloseable {
 
     private final Path folder;
     private final Clock clock;
+    private final DataCipher cipher;
     private final Supplier<LogRotation> rotation;
     private @Nullable OutputStream out;
     private long bytes;
@@ -47,17 +51,22 @@ final class LogFiles implements AutoCloseable {
     private boolean failed;
     private boolean isClosed;
 
-    LogFiles(Path folder, Clock clock, Supplier<LogRotation> rotation) {
+    LogFiles(Path folder, Clock clock, Supplier<LogRotation> rotation, DataCipher cipher) {
+        this.cipher = cipher;
         this.rotation = rotation;
         this.folder = folder;
         this.clock = clock;
+    }
+
+    boolean isEncrypted() {
+        return cipher.encrypts();
     }
 
     synchronized void append(String line) {
         if (isClosed) { // A line that races with the close must not open the file again.
             return;
         }
-        byte[] encoded = line.getBytes(StandardCharsets.UTF_8);
+        byte[] encoded = (SealedLines.seal(cipher, line.stripTrailing()) + "\n").getBytes(StandardCharsets.UTF_8);
         try {
             OutputStream open = out == null ? open() : out;
             LogRotation limits = rotation.get();
@@ -89,6 +98,10 @@ final class LogFiles implements AutoCloseable {
         begun = bytes > 0 ? Files.getLastModifiedTime(current).toInstant() : clock.instant();
         OutputStream opened = Files.newOutputStream(current, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
         out = opened;
+        if (bytes > 0 && cipher.encrypts()) { // ends a torn line, which would spoil the next one
+            opened.write('\n');
+            bytes++;
+        }
         return opened;
     }
 
@@ -157,23 +170,30 @@ final class LogFiles implements AutoCloseable {
                 break;
             }
         }
-        // Members of gzip that follow each other are one stream.
+        List<Path> toCompress = new ArrayList<>();
         for (Path file : rotated.subList(first, rotated.size())) {
-            Files.copy(file, target);
+            if (cipher.encrypts()) {
+                toCompress.add(file);
+            } else {
+                Files.copy(file, target); // members of gzip that follow each other are one stream
+            }
+        }
+        if (Files.exists(current)) {
+            toCompress.add(current);
         }
         GZIPOutputStream compressed = new GZIPOutputStream(target);
-        if (Files.exists(current)) {
-            Files.copy(current, compressed);
+        for (Path file : toCompress) {
+            SealedLines.read(file, cipher, SealedLines.writer(compressed, DataCipher.NONE));
         }
         compressed.finish();
     }
 
     /** Compresses the whole lines within the last {@code LOG_EXPORT_TAIL_BYTES} of a file that is larger than that. */
-    private static void exportTail(Path file, OutputStream target) throws IOException {
+    private void exportTail(Path file, OutputStream target) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(file))) {
             skipToLineAfter(in, Files.size(file) - LOG_EXPORT_TAIL_BYTES.value());
             GZIPOutputStream compressed = new GZIPOutputStream(target);
-            in.transferTo(compressed);
+            SealedLines.copy(in, cipher, compressed, DataCipher.NONE);
             compressed.finish();
         }
     }
@@ -189,7 +209,11 @@ final class LogFiles implements AutoCloseable {
             if (LOG_COLLECTION_BYTES.isExceededBy(size)) {
                 skipToLineAfter(in, size - LOG_COLLECTION_BYTES.value());
             }
-            return new String(in.readAllBytes(), StandardCharsets.UTF_8).lines().toList();
+            ByteArrayOutputStream plain = new ByteArrayOutputStream();
+            SealedLines.copy(in, cipher, plain, DataCipher.NONE);
+            return new String(plain.toByteArray(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList();
         }
     }
 

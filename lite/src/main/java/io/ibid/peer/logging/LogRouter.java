@@ -3,6 +3,7 @@ package io.ibid.peer.logging;
 import static io.ibid.peer.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
 
 import io.ibid.core.env.Logs;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.platform.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,7 +31,8 @@ import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
  * Where the log of this process goes once it has an embedded database. Each line of level DEBUG or above is put into the files of the
- * database that was opened last. A line that passes the minimum level goes to the application as well: to its callback, and to its SLF4J
+ * database that was opened last, among the encrypted ones if there are any.
+ * A line that passes the minimum level goes to the application as well: to its callback, and to its SLF4J
  * provider, or to stderr when it has none. One per process; any thread.
  */
 public final class LogRouter implements Logs.Sink {
@@ -157,17 +159,27 @@ public final class LogRouter implements Logs.Sink {
     }
 
     /** Files in this folder take the log from now on. */
-    public synchronized void open(Path folder, Supplier<LogRotation> rotation) {
-        LogFiles opened = new LogFiles(folder, Clock.systemUTC(), rotation);
-        files.put(folder, opened);
-        current = opened;
+    public synchronized void open(Path folder, Supplier<LogRotation> rotation, DataCipher cipher) {
+        files.put(folder, new LogFiles(folder, Clock.systemUTC(), rotation, cipher));
+        chooseCurrent();
+    }
+
+    /** A line may quote any database of the process, so plain files never take over from encrypted ones. */
+    private void chooseCurrent() {
+        LogFiles chosen = null;
+        for (LogFiles next : files.values()) {
+            if (chosen == null || next.isEncrypted() || !chosen.isEncrypted()) {
+                chosen = next;
+            }
+        }
+        current = chosen;
     }
 
     /** They take it no more; those of the database that was opened before take it again. */
     public synchronized void close(Path folder) {
         LogFiles closed = files.remove(folder);
         if (closed != null) {
-            current = files.isEmpty() ? null : List.copyOf(files.values()).getLast();
+            chooseCurrent();
             closed.close();
         }
     }

@@ -6,11 +6,14 @@ import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -74,9 +77,13 @@ final class LogRequests {
         Path archive = folder.resolve("archive.gz");
         Files.createDirectories(folder);
         Files.deleteIfExists(archive); // of a process that was killed
+        SealedFile file = SealedFile.temporary(archive, database.cipher().encrypts());
         try {
-            LogRouter.INSTANCE.export(archive);
-            try (HeldContent content = database.attachments().add(archive)) {
+            try (OutputStream out = file.write()) {
+                LogRouter.INSTANCE.export(out);
+            }
+            try (InputStream in = file.read();
+                    HeldContent content = database.attachments().add(in)) {
                 answer(asked, content);
             }
         } finally {

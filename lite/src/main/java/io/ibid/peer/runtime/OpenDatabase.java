@@ -18,6 +18,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.mdns.MdnsDiscovery;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.BackupSources;
@@ -126,7 +127,7 @@ public final class OpenDatabase implements AutoCloseable {
                 directory.deviceKey().pair(),
                 directory.deviceKey().peerKey(),
                 options.sharedKey());
-        transport.logins().keepIn(new LoginFile(directory.path().resolve("ditto_auth/logins")));
+        transport.logins().keepIn(new LoginFile(directory.path().resolve("ditto_auth/logins"), directory.cipher()));
         ConnectionGate gate = new ConnectionGate(transport, threads.timers(), loop);
         try {
             this.database =
@@ -206,6 +207,7 @@ public final class OpenDatabase implements AutoCloseable {
                 options.databaseId(),
                 options.sharedKey(),
                 directory.path().resolve("ditto_system_info/neighbours.json"),
+                directory.cipher(),
                 MdnsDiscovery::start);
     }
 
@@ -395,6 +397,11 @@ public final class OpenDatabase implements AutoCloseable {
     /** The database's own directory; a temporary one when it is in memory. */
     public Path directory() {
         return directory.path();
+    }
+
+    /** Seals every file in the {@link #directory}. */
+    public DataCipher cipher() {
+        return directory.cipher();
     }
 
     /** The number of fsyncs since the database was opened. */

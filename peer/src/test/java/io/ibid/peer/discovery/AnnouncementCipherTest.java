@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.Authorities;
 import java.net.InetAddress;
 import java.nio.file.Files;
@@ -30,7 +31,7 @@ class AnnouncementCipherTest {
     void a_login_from_the_overlap_of_a_rotation_finds_both_sides_and_is_found_by_them(@TempDir Path folder)
             throws Exception {
         Files.createDirectories(folder.resolve("ditto_auth"));
-        Authorities before = Authorities.load(null, folder, "shop");
+        Authorities before = Authorities.load(null, folder, "shop", DataCipher.NONE);
         Authorities during = before.rotated(Instant.EPOCH);
         Authorities after = during.retired();
         assertThat(List.of(finds(before, during), finds(during, before), finds(after, during), finds(during, after)))

@@ -3,6 +3,7 @@ package io.ibid.peer.discovery;
 import static io.ibid.peer.discovery.NeighbourTableTest.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,22 +31,22 @@ final class NeighbourFileTest {
     }
 
     private void hear(long hour, Neighbour... heard) {
-        new NeighbourFile(path()).update(4000, 7, List.of(heard), Set.of(), hour * HOUR_MS);
+        new NeighbourFile(path(), DataCipher.NONE).update(4000, 7, List.of(heard), Set.of(), hour * HOUR_MS);
     }
 
     private List<Neighbour> remembered() {
-        return new NeighbourFile(path()).neighbours(7);
+        return new NeighbourFile(path(), DataCipher.NONE).neighbours(7);
     }
 
     @Test
     void the_port_and_the_neighbours_of_a_group_survive_a_restart() {
         Neighbour moved = new Neighbour(peer(1), List.of(new PeerAddress("10.0.1.1", 4041)));
         hear(1, neighbour(1), neighbour(2), neighbour(3));
-        new NeighbourFile(path()).update(4001, 7, List.of(moved), Set.of(peer(3)), HOUR_MS);
+        new NeighbourFile(path(), DataCipher.NONE).update(4001, 7, List.of(moved), Set.of(peer(3)), HOUR_MS);
 
         assertThat(remembered()).containsExactly(moved, neighbour(2));
-        assertThat(new NeighbourFile(path()).port()).isEqualTo(4001);
-        assertThat(new NeighbourFile(path()).neighbours(0)).isEmpty();
+        assertThat(new NeighbourFile(path(), DataCipher.NONE).port()).isEqualTo(4001);
+        assertThat(new NeighbourFile(path(), DataCipher.NONE).neighbours(0)).isEmpty();
     }
 
     @Test
@@ -65,7 +66,7 @@ final class NeighbourFileTest {
 
     @Test
     void hearing_the_same_neighbours_writes_nothing() throws IOException {
-        NeighbourFile file = new NeighbourFile(path());
+        NeighbourFile file = new NeighbourFile(path(), DataCipher.NONE);
         file.update(4000, 7, List.of(neighbour(1), neighbour(2)), Set.of(), HOUR_MS);
         Files.delete(path());
         file.update(4000, 7, List.of(neighbour(2), neighbour(1)), Set.of(), 2 * HOUR_MS - 1);

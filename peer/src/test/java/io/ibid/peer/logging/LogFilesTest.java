@@ -2,6 +2,7 @@ package io.ibid.peer.logging;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.peer.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +15,7 @@ class LogFilesTest {
     Path folder;
 
     private LogFiles oneLinePerFile() {
-        return new LogFiles(folder, Clock.systemUTC(), () -> new LogRotation(1, Long.MAX_VALUE, 4));
+        return new LogFiles(folder, Clock.systemUTC(), () -> new LogRotation(1, Long.MAX_VALUE, 4), DataCipher.NONE);
     }
 
     @Test

@@ -5,6 +5,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.CertificateAuthority;
@@ -23,7 +24,7 @@ public final class MockIdentityService implements AutoCloseable {
 
     MockIdentityService(Path folder) throws IOException {
         Files.createDirectories(folder.resolve(CertificateAuthority.FILE).getParent());
-        authority = CertificateAuthority.open(folder, "shop");
+        authority = CertificateAuthority.open(folder, "shop", DataCipher.NONE);
     }
 
     /** Valid for an hour from this time on. */

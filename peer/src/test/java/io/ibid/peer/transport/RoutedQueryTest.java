@@ -10,6 +10,7 @@ import io.ibid.core.remote.RemoteResponse;
 import io.ibid.core.route.Tunnel;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Identity;
 import io.ibid.peer.transport.tls.PeerCredential;
@@ -52,7 +53,7 @@ class RoutedQueryTest {
     private CertificateAuthority newAuthority(String name) throws IOException {
         Files.createDirectories(
                 folder.resolve(name).resolve(CertificateAuthority.FILE).getParent());
-        return CertificateAuthority.open(folder.resolve(name), "shop");
+        return CertificateAuthority.open(folder.resolve(name), "shop", DataCipher.NONE);
     }
 
     private Grant grant(String user, Permissions permissions) {

@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /** {@code GET /api/v5/backup}: streams a backup of the running databases. Runs in the connection's thread. */
 public final class BackupHandler {
+    /** Present in the response if the backup is encrypted. */
+    public static final String ENCRYPTED_HEADER = "X-Ibid-Encrypted";
+
     private static final Logger LOG = LoggerFactory.getLogger(BackupHandler.class);
     private static final String ACTION = "backup.create";
 
@@ -110,6 +113,9 @@ public final class BackupHandler {
         response.header(HeaderNames.CONTENT_TYPE, "application/zip");
         response.header(HeaderNames.CACHE_CONTROL, "no-store");
         response.header(HeaderNames.create("X-Accel-Buffering"), "no"); // keeps nginx from writing it to its disk
+        if (sources.getFirst().encryptionKey() != null) {
+            response.header(HeaderNames.create(ENCRYPTED_HEADER), "true");
+        }
         if (exchange.isHead()) {
             response.send();
             return;

@@ -1,7 +1,5 @@
 package io.ibid.server.api;
 
-import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
-
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.runtime.statement.ResourceShare;
@@ -41,7 +39,7 @@ record Job(
 
     /** A buffer for the rows of an answer. The caller closes it. */
     Spool newSpool() {
-        return new Spool(database.scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue());
+        return database.newSpool();
     }
 
     /** Throws if the deadline has passed, the client has left or its credential has ended. */

@@ -1,7 +1,6 @@
 package io.ibid.server.api;
 
 import static io.ibid.server.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
-import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
@@ -81,7 +80,7 @@ public final class RemoteHandler {
                     throw new ClientGoneException();
                 }
             }
-            Spool rows = new Spool(database.scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue());
+            Spool rows = database.newSpool();
             try {
                 return RemoteAnswer.of(call.responses(), rows);
             } catch (Throwable e) {

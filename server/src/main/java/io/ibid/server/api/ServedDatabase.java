@@ -1,5 +1,7 @@
 package io.ibid.server.api;
 
+import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
+
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Value;
@@ -9,6 +11,7 @@ import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.ResourceShare;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.Row;
+import io.ibid.server.http.Spool;
 import io.ibid.server.http.Warning;
 import io.ibid.server.routing.Principal;
 import java.io.InputStream;
@@ -24,6 +27,13 @@ public interface ServedDatabase {
 
     /** Where disposable files may go. */
     Path scratchDirectory();
+
+    /** Whether those files must be encrypted. */
+    boolean isEncrypted();
+
+    default Spool newSpool() {
+        return new Spool(scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue(), isEncrypted());
+    }
 
     /**
      * Runs one statement in the calling thread, which is a platform thread.

@@ -31,6 +31,11 @@ public final class ServedOpenDatabase implements ServedDatabase {
     }
 
     @Override
+    public boolean isEncrypted() {
+        return database.cipher().encrypts();
+    }
+
+    @Override
     public Path scratchDirectory() {
         return database.directory();
     }

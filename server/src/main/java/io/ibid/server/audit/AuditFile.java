@@ -7,6 +7,8 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedLines;
 import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
@@ -22,21 +24,27 @@ import java.util.Objects;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes JSON lines to a file of bounded size. The caller holds {@link #lock}. Readers need none, because the file only grows or is replaced.
  * It uses no file channel, because an interrupt of the request's thread would close that before the line is written.
  */
 final class AuditFile {
+    private static final Logger LOG = LoggerFactory.getLogger(AuditFile.class);
+
     final Lock lock = new ReentrantLock();
 
     private final Path path;
     private final Path folder;
+    private final DataCipher cipher;
 
     /** Whether the last write has failed. */
     boolean isFailing;
 
-    AuditFile(Path path) {
+    AuditFile(Path path, DataCipher cipher) {
+        this.cipher = cipher;
         this.path = path;
         this.folder = Objects.requireNonNull(path.getParent());
     }
@@ -52,7 +60,7 @@ final class AuditFile {
         }
         List<FairShare.Line> lines = new ArrayList<>();
         for (int i = 0; i < texts.size(); i++) {
-            Value.Struct entry = parse(texts.get(i));
+            Value.Struct entry = parse(open(path, cipher, texts.get(i)));
             if (entry != null) {
                 lines.add(FairShare.Line.of(i, texts.get(i).getBytes(UTF_8).length + 1, entry));
             }
@@ -90,7 +98,7 @@ final class AuditFile {
                     file.write('\n');
                 }
             }
-            file.write((line + "\n").getBytes(UTF_8));
+            file.write((SealedLines.seal(cipher, line) + "\n").getBytes(UTF_8));
             if (fsync) {
                 file.getFD().sync();
             }
@@ -98,6 +106,15 @@ final class AuditFile {
         if (isNew) {
             DurableDirectory.sync(folder);
         }
+    }
+
+    /** Decrypts a line; the result is empty if the line is torn or damaged. */
+    static String open(Path file, DataCipher cipher, String stored) {
+        String line = SealedLines.open(cipher, stored);
+        if (line == null && SealedLines.isDamaged(cipher, stored)) {
+            LOG.error("An entry of the audit log {} is damaged or was altered, and is skipped", file);
+        }
+        return line == null ? "" : line;
     }
 
     /** Null for a line that was cut short. */

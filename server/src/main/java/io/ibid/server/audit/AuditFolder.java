@@ -3,8 +3,11 @@ package io.ibid.server.audit;
 import static io.ibid.server.threshold.OperationsThreshold.AUDIT_DROPPED_LOGS;
 
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.server.database.Databases;
 import io.ibid.server.routing.Role;
@@ -16,6 +19,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -54,20 +58,22 @@ final class AuditFolder {
         }
     }
 
-    private final Path mainFolder;
+    private final DatabaseOptions main;
+    private final DataCipher cipher;
     private final Path root;
     private final Databases databases;
     private final Map<Path, AuditFile> files = new ConcurrentHashMap<>();
 
-    AuditFolder(Path mainFolder, Databases databases) {
-        this.mainFolder = mainFolder;
-        this.root = mainFolder.resolve(LogRouter.FOLDER);
+    AuditFolder(DatabaseOptions main, Databases databases) {
+        this.main = main;
+        this.cipher = DatabaseDirectory.cipherOf(main);
+        this.root = Objects.requireNonNull(main.directory()).resolve(LogRouter.FOLDER);
         this.databases = databases;
     }
 
     AuditFile fileOf(Actor actor, Kind kind) {
         Path folder = actor.principal().role() == Role.OPERATOR ? root : folderOf(actor.database(), actor.generation());
-        return files.computeIfAbsent(folder.resolve(kind.fileName), AuditFile::new);
+        return files.computeIfAbsent(folder.resolve(kind.fileName), path -> new AuditFile(path, cipher));
     }
 
     private Path folderOf(String databaseId, int generation) {
@@ -114,7 +120,7 @@ final class AuditFolder {
             read(page, folder, entry -> true);
         }
         for (String id : databases.ids()) {
-            page.addFromStart(restored(id));
+            readRestored(page, id);
         }
     }
 
@@ -123,7 +129,7 @@ final class AuditFolder {
         int generation = databases.dropsOf(databaseId);
         long droppedAt = lastDrop(databaseId);
         read(page, folderOf(databaseId, generation), entry -> true);
-        page.addFromStart(restored(databaseId));
+        readRestored(page, databaseId);
         readRoot(
                 page,
                 entry -> entry.get("database").equals(Value.of(databaseId))
@@ -141,6 +147,7 @@ final class AuditFolder {
         for (String name : List.of(Kind.ACT.fileName, RENAMED.getFirst())) {
             drop.addFromEnd(
                     root.resolve(name),
+                    cipher,
                     entry -> entry.get("action").equals(Value.of("database.drop"))
                             && entry.get("details") instanceof Value.Struct details
                             && details.get("id") instanceof Value.Text(String id)
@@ -156,18 +163,23 @@ final class AuditFolder {
     private void readRoot(AuditPage page, Predicate<Value.Struct> filter) throws IOException {
         read(page, root, filter);
         for (String name : RENAMED) {
-            page.addFromEnd(root.resolve(name), filter);
+            page.addFromEnd(root.resolve(name), cipher, filter);
         }
     }
 
-    private static void read(AuditPage page, Path folder, Predicate<Value.Struct> filter) throws IOException {
+    private void read(AuditPage page, Path folder, Predicate<Value.Struct> filter) throws IOException {
         for (Kind kind : Kind.values()) {
-            page.addFromEnd(folder.resolve(kind.fileName), filter);
+            page.addFromEnd(folder.resolve(kind.fileName), cipher, filter);
         }
     }
 
-    private Path restored(String databaseId) {
-        Path folder = databaseId.equals(databases.mainId()) ? mainFolder : mainFolder.resolveSibling(databaseId);
-        return folder.resolve(LogRouter.FOLDER).resolve(RESTORED);
+    private void readRestored(AuditPage page, String databaseId) throws IOException {
+        DatabaseOptions database = databaseId.equals(databases.mainId()) ? main : main.sibling(databaseId);
+        Path file = Objects.requireNonNull(database.directory())
+                .resolve(LogRouter.FOLDER)
+                .resolve(RESTORED);
+        if (Files.isRegularFile(file)) {
+            page.addFromStart(file, DatabaseDirectory.cipherOf(database));
+        }
     }
 }

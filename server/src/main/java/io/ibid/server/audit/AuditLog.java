@@ -7,13 +7,13 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.audit.AuditFolder.Kind;
 import io.ibid.server.database.Databases;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
 import io.ibid.server.routing.Role;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
@@ -51,9 +51,9 @@ public final class AuditLog {
     private final AtomicLong lastId = new AtomicLong();
     private final AtomicLong lostEntries = new AtomicLong();
 
-    /** @param mainFolder of the main database; files are created at their first entry */
-    public AuditLog(Path mainFolder, Databases databases, InstantSource clock) {
-        this.folder = new AuditFolder(mainFolder, databases);
+    /** @param main those of the main database; files are created at their first entry */
+    public AuditLog(DatabaseOptions main, Databases databases, InstantSource clock) {
+        this.folder = new AuditFolder(main, databases);
         this.clock = clock;
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -33,7 +34,7 @@ final class AuditPage {
     }
 
     /** Adds from a file whose newest entry is its last, if the file exists. */
-    void addFromEnd(Path file, Predicate<Value.Struct> filter) throws IOException {
+    void addFromEnd(Path file, DataCipher cipher, Predicate<Value.Struct> filter) throws IOException {
         if (!Files.isRegularFile(file)) {
             return;
         }
@@ -44,7 +45,8 @@ final class AuditPage {
                 long start = Math.max(0, end - BLOCK_BYTES);
                 String[] lines = (read(channel, start, end) + rest).split("\n", -1);
                 for (int i = lines.length - 1; i >= (start == 0 ? 0 : 1); i--) {
-                    if (!add(new String(lines[i].getBytes(ISO_8859_1), UTF_8), filter)) {
+                    String stored = new String(lines[i].getBytes(ISO_8859_1), UTF_8);
+                    if (!add(AuditFile.open(file, cipher, stored), filter)) {
                         return;
                     }
                 }
@@ -64,14 +66,11 @@ final class AuditPage {
         return new String(block.array(), ISO_8859_1);
     }
 
-    /** Adds from a file whose newest entry is its first, if the file exists. */
-    void addFromStart(Path file) throws IOException {
-        if (!Files.isRegularFile(file)) {
-            return;
-        }
+    /** Adds from a file whose newest entry is its first. */
+    void addFromStart(Path file, DataCipher cipher) throws IOException {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(Files.newInputStream(file), UTF_8))) {
             String line = lines.readLine();
-            while (line != null && add(line, entry -> true)) {
+            while (line != null && add(AuditFile.open(file, cipher, line), entry -> true)) {
                 line = lines.readLine();
             }
         }

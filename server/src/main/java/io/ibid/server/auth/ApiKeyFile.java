@@ -3,7 +3,8 @@ package io.ibid.server.auth;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
-import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.BrokenSealException;
+import io.ibid.peer.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,8 +22,10 @@ public final class ApiKeyFile {
 
     private final Path folder;
     private final Path path;
+    private final DataCipher cipher;
 
-    public ApiKeyFile(Path databaseDirectory) {
+    public ApiKeyFile(Path databaseDirectory, DataCipher cipher) {
+        this.cipher = cipher;
         this.folder = databaseDirectory.resolve("ditto_auth");
         this.path = folder.resolve("http_api_key");
     }
@@ -47,7 +50,11 @@ public final class ApiKeyFile {
     /** The saved key, if there is one. */
     public @Nullable ApiKey read() {
         try {
-            return Files.exists(path) ? ApiKey.ofHash(parse(Files.readString(path))) : null;
+            return Files.exists(path)
+                    ? ApiKey.ofHash(parse(new String(cipher.readFile(path), StandardCharsets.US_ASCII)))
+                    : null;
+        } catch (BrokenSealException e) {
+            throw damaged();
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "cannot read the API key in " + path + ": " + e, e);
         }
@@ -58,7 +65,7 @@ public final class ApiKeyFile {
         String line = PREFIX + HexFormat.of().formatHex(key.hash()) + "\n";
         try {
             DurableDirectory.create(folder);
-            DurableFile.write(path, line.getBytes(StandardCharsets.US_ASCII), true);
+            cipher.writeFile(path, line.getBytes(StandardCharsets.US_ASCII));
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "cannot save the API key in " + path + ": " + e, e);
         }

@@ -32,7 +32,8 @@ public final class KeyRotation {
         this.authorities = Authorities.load(
                 database.localState().get(Authorities.NAMESPACE, Authorities.ENTRY),
                 database.directory(),
-                database.databaseId());
+                database.databaseId(),
+                database.cipher());
         apply(authorities);
     }
 

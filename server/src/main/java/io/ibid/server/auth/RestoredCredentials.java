@@ -5,6 +5,7 @@ import io.ibid.core.revocation.Revocations;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.backup.Restore;
 import io.ibid.peer.runtime.statement.StoredSettings;
 import io.ibid.peer.transport.tls.Authorities;
@@ -27,10 +28,10 @@ public record RestoredCredentials(boolean voids, Instant now) implements Restore
     private static final String REVOCATION_CHECK = Catalogue.PEER_CERTIFICATE_REVOCATION_CHECK_ENABLED.name();
 
     @Override
-    public List<String> apply(String databaseId, Path folder, Checkpoint store) throws IOException {
+    public List<String> apply(String databaseId, Path folder, DataCipher cipher, Checkpoint store) throws IOException {
         String verb = voids ? "voided " : "restored ";
         List<String> notes = new ArrayList<>();
-        ApiKeyFile operatorKey = new ApiKeyFile(folder);
+        ApiKeyFile operatorKey = new ApiKeyFile(folder, cipher);
         if (operatorKey.exists()) {
             notes.add(verb + "the generated operator key");
             if (voids) {
@@ -42,7 +43,7 @@ public record RestoredCredentials(boolean voids, Instant now) implements Restore
             store.replaceLocalState(ApiKeys.NAMESPACE, Map.of());
             // A database without a CA is a peer's, which has issued no certificate.
             if (Files.exists(folder.resolve(CertificateAuthority.FILE))) {
-                revokeLogins(databaseId, folder, store);
+                revokeLogins(databaseId, folder, cipher, store);
                 notes.add("revoked every login up to " + now);
                 if (resetRevocationCheck(store)) {
                     notes.add("reset the setting " + REVOCATION_CHECK + ", under which no revocation applied");
@@ -58,9 +59,9 @@ public record RestoredCredentials(boolean voids, Instant now) implements Restore
     }
 
     /** A new CA would end the logins too, but the server would then reject the later signed versions that only read-only devices have. */
-    private void revokeLogins(String databaseId, Path folder, Checkpoint store) {
+    private void revokeLogins(String databaseId, Path folder, DataCipher cipher, Checkpoint store) {
         CertificateAuthority signer = Authorities.load(
-                        store.localState(Authorities.NAMESPACE).get(Authorities.ENTRY), folder, databaseId)
+                        store.localState(Authorities.NAMESPACE).get(Authorities.ENTRY), folder, databaseId, cipher)
                 .oldest();
         Revocation all = Revocation.create(
                 "true",

@@ -4,9 +4,12 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.encryption.DataCipher;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -26,12 +29,16 @@ public final class Spool implements AutoCloseable {
 
     private final Path directory;
     private final int memoryMax;
+    private final DataCipher cipher;
     private byte[] buffer;
     private int buffered;
     private long size;
     private @Nullable FileChannel file;
+    private long pieces;
 
-    public Spool(Path directory, int memoryMax) {
+    /** @param isEncrypted whether the file is sealed, with a key that is never stored */
+    public Spool(Path directory, int memoryMax, boolean isEncrypted) {
+        this.cipher = isEncrypted ? DataCipher.random() : DataCipher.NONE;
         this.directory = directory;
         this.memoryMax = memoryMax;
         this.buffer = new byte[Math.min(1024, memoryMax)];
@@ -81,7 +88,9 @@ public final class Spool implements AutoCloseable {
             if (target == null) {
                 file = target = open();
             }
-            ByteBuffer bytes = ByteBuffer.wrap(buffer, 0, buffered);
+            ByteBuffer bytes = cipher.encrypts()
+                    ? ByteBuffer.wrap(cipher.seal("piece " + pieces++, Arrays.copyOf(buffer, buffered)))
+                    : ByteBuffer.wrap(buffer, 0, buffered);
             while (bytes.hasRemaining()) {
                 target.write(bytes);
             }
@@ -115,9 +124,24 @@ public final class Spool implements AutoCloseable {
         }
         flush();
         source.position(0);
+        if (cipher.encrypts()) {
+            sendSealed(Channels.newInputStream(source), out);
+            return;
+        }
         ByteBuffer piece = ByteBuffer.wrap(buffer);
         while (source.read(piece.clear()) > 0) {
             out.write(buffer, 0, piece.position());
+        }
+    }
+
+    /** Every piece but the last has filled the buffer. */
+    private void sendSealed(InputStream in, OutputStream out) throws IOException {
+        for (long piece = 0; piece < pieces; piece++) {
+            byte[] plain = cipher.open("piece " + piece, in.readNBytes(memoryMax + DataCipher.OVERHEAD_BYTES));
+            if (plain == null) {
+                throw new IOException("the buffer of a large response in " + directory + " is damaged");
+            }
+            out.write(plain);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ibid.server.tls;
 
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.Authorities;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -23,6 +24,7 @@ public final class ListenerAuthority {
     private static final Duration POLL = Duration.ofMillis(50);
 
     private final Path folder;
+    private final DataCipher cipher;
     private final String databaseId;
     private final Supplier<@Nullable Value> stored;
 
@@ -33,8 +35,9 @@ public final class ListenerAuthority {
     private @Nullable Authorities loaded;
 
     /** @param stored gives the entry of the local state; null if there is none, or if the store is not open now */
-    public ListenerAuthority(Path folder, String databaseId, Supplier<@Nullable Value> stored) {
+    public ListenerAuthority(Path folder, DataCipher cipher, String databaseId, Supplier<@Nullable Value> stored) {
         this.folder = folder;
+        this.cipher = cipher;
         this.databaseId = databaseId;
         this.stored = stored;
     }
@@ -42,7 +45,7 @@ public final class ListenerAuthority {
     public synchronized Authorities current() {
         Value entry = stored.get();
         if (loaded == null || (entry != null && !entry.equals(loadedFrom))) {
-            loaded = Authorities.load(entry, folder, databaseId);
+            loaded = Authorities.load(entry, folder, databaseId, cipher);
             loadedFrom = entry;
             try {
                 listener.accept(loaded.current().certificate());

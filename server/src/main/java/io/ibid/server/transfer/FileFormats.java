@@ -1,7 +1,7 @@
 package io.ibid.server.transfer;
 
+import io.ibid.peer.encryption.SealedFile;
 import java.io.OutputStream;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
@@ -13,7 +13,7 @@ import java.util.Map;
  */
 public interface FileFormats {
     /** Returns the lines that tell what was done. */
-    List<String> importFile(Path file, Map<String, String> options, Transfer transfer);
+    List<String> importFile(SealedFile file, Map<String, String> options, Transfer transfer);
 
     void export(OutputStream out, Map<String, String> options, Transfer transfer);
 }

@@ -79,6 +79,10 @@ public final class Transfer {
         return "this server accepts " + Failure.size(limits.attachmentBytes().value()) + " (--max-attachment)";
     }
 
+    public boolean isEncrypted() {
+        return database.isEncrypted();
+    }
+
     public void warn(String sentence) {
         warnings.add(Value.of(sentence));
     }

@@ -1,10 +1,9 @@
 package io.ibid.server.transfer;
 
-import static io.ibid.server.threshold.ServerThreshold.HTTP_SPOOL_MEMORY_BYTES;
-
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.server.admission.Lease;
 import io.ibid.server.admission.Resource;
@@ -23,7 +22,6 @@ import io.ibid.server.routing.Exchange;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.ServiceLoader;
@@ -65,7 +63,7 @@ public final class TransferHandler {
         Map<String, String> options = options(exchange);
         Transfer transfer = newTransfer(exchange);
         try (Lease place = exchange.share().take(Resource.TRANSFERS)) {
-            Path file = Files.createTempFile("ibid-upload-", null);
+            SealedFile file = SealedFile.temporary(Files.createTempFile("ibid-upload-", null), transfer.isEncrypted());
             try {
                 receive(exchange, file);
                 exchange.beginCommits();
@@ -73,21 +71,21 @@ public final class TransferHandler {
                         .respond(response -> response.sendReport(
                                 run(exchange, transfer, response, () -> formats.importFile(file, options, transfer))));
             } finally {
-                Files.delete(file);
+                Files.delete(file.path());
             }
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "cannot use a temporary file for the import: " + e, e);
         }
     }
 
-    private static void receive(Exchange exchange, Path file) throws IOException, InterruptedException {
+    private static void receive(Exchange exchange, SealedFile file) throws IOException, InterruptedException {
         Limit limit = exchange.limits().attachmentBytes();
         Supplier<Failure> tooLarge = () -> new Failure(
                 413,
                 "http/body-too-large",
                 "the file is larger than the limit of " + Failure.size(limit.value())
                         + " (--max-attachment); compress it with gzip, or use ibid import");
-        try (OutputStream out = Files.newOutputStream(file)) {
+        try (OutputStream out = file.write()) {
             RequestBody.stream(
                     exchange.request(),
                     limit,
@@ -102,8 +100,7 @@ public final class TransferHandler {
         Map<String, String> options = options(exchange);
         Transfer transfer = newTransfer(exchange);
         try (Lease place = exchange.share().take(Resource.TRANSFERS);
-                Spool file = new Spool(
-                        databases.of(exchange.database()).scratchDirectory(), HTTP_SPOOL_MEMORY_BYTES.intValue())) {
+                Spool file = databases.of(exchange.database()).newSpool()) {
             TransferResponse.of(exchange, transfer).respond(response -> {
                 Spool exported = run(exchange, transfer, response, () -> {
                     formats.export(writingTo(file), options, transfer);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,10 +28,10 @@ final class ApiKeyTest {
 
     @Test
     void a_generated_key_is_shown_once_and_works_after_every_restart() {
-        ApiKeyFile.Kept first = new ApiKeyFile(directory).readOrGenerate(new SecureRandom());
+        ApiKeyFile.Kept first = new ApiKeyFile(directory, DataCipher.NONE).readOrGenerate(new SecureRandom());
         assertThat(first.text()).matches("[A-Za-z0-9]{8}ibidapikey[A-Za-z0-9]{32}");
-        new ApiKeyFile(directory).save(first.key());
-        ApiKeyFile.Kept second = new ApiKeyFile(directory).readOrGenerate(new SecureRandom());
+        new ApiKeyFile(directory, DataCipher.NONE).save(first.key());
+        ApiKeyFile.Kept second = new ApiKeyFile(directory, DataCipher.NONE).readOrGenerate(new SecureRandom());
         assertThat(second.text()).isNull();
         assertThat(second.key().matches(first.text())).isTrue();
         assertThat(second.key().matches(first.text() + "x")).isFalse();
@@ -38,8 +39,8 @@ final class ApiKeyTest {
 
     @Test
     void only_the_hash_of_a_generated_key_is_stored() throws IOException {
-        ApiKeyFile.Kept generated = new ApiKeyFile(directory).readOrGenerate(new SecureRandom());
-        new ApiKeyFile(directory).save(generated.key());
+        ApiKeyFile.Kept generated = new ApiKeyFile(directory, DataCipher.NONE).readOrGenerate(new SecureRandom());
+        new ApiKeyFile(directory, DataCipher.NONE).save(generated.key());
         String text = Objects.requireNonNull(generated.text());
         String content = Files.readString(directory.resolve("ditto_auth").resolve("http_api_key"));
         assertThat(content)
@@ -54,7 +55,7 @@ final class ApiKeyTest {
         Files.createDirectories(file.getParent());
         for (String content : new String[] {"", "sha256 12", "sha256 " + "g".repeat(64), "x".repeat(71)}) {
             Files.writeString(file, content);
-            assertThatThrownBy(() -> new ApiKeyFile(directory).readOrGenerate(new SecureRandom()))
+            assertThatThrownBy(() -> new ApiKeyFile(directory, DataCipher.NONE).readOrGenerate(new SecureRandom()))
                     .isInstanceOf(IbidException.class)
                     .hasMessageContaining(file.toString());
         }

@@ -10,6 +10,7 @@ import io.ibid.DittoConnectionRequestAuthorization;
 import io.ibid.DittoFactory;
 import io.ibid.DittoPeer;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
@@ -54,7 +55,7 @@ final class SdkLoginTest {
         url = "https://127.0.0.1:" + server.http.port();
         ca = Files.writeString(
                 folder.resolve("trusted.pem"),
-                Pem.of(CertificateAuthority.open(server.database.directory(), "demo")
+                Pem.of(CertificateAuthority.open(server.database.directory(), "demo", DataCipher.NONE)
                         .certificate()));
     }
 

@@ -8,6 +8,7 @@ import io.ibid.DittoAuthenticationProvider;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -114,7 +115,7 @@ final class SeveralTransportsTest {
     @Test
     void a_pair_moves_between_a_secure_web_socket_and_tcp_without_a_new_download() throws Exception {
         Files.createDirectories(folder.resolve("ditto_auth"));
-        CertificateAuthority authority = CertificateAuthority.open(folder, "web");
+        CertificateAuthority authority = CertificateAuthority.open(folder, "web", DataCipher.NONE);
         var issued = authority.issueForHosts(
                 List.of(LOOPBACK), Instant.EPOCH, Instant.now().plusSeconds(3_600));
         String pem = Files.writeString(

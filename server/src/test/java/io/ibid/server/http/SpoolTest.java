@@ -26,7 +26,7 @@ final class SpoolTest {
         Random random = new Random(size);
         byte[] written = new byte[size];
         random.nextBytes(written);
-        try (Spool spool = new Spool(directory, 4096)) {
+        try (Spool spool = new Spool(directory, 4096, false)) {
             for (int at = 0; at < size; ) {
                 int count = Math.min(size - at, 1 + random.nextInt(3000));
                 spool.write(written, at, count);
@@ -42,7 +42,7 @@ final class SpoolTest {
 
     @Test
     void its_file_has_no_name_on_posix_systems_and_is_gone_when_closed_everywhere() throws IOException {
-        try (Spool spool = new Spool(directory, 4096)) {
+        try (Spool spool = new Spool(directory, 4096, false)) {
             spool.write(new byte[100_000]);
             assertThat(spool.isInFile()).isTrue();
             if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
@@ -55,7 +55,7 @@ final class SpoolTest {
     @Test
     void a_directory_that_cannot_be_written_is_named() {
         Path missing = directory.resolve("missing");
-        try (Spool spool = new Spool(missing, 4096)) {
+        try (Spool spool = new Spool(missing, 4096, false)) {
             assertThatThrownBy(() -> spool.write(new byte[100_000]))
                     .isInstanceOfSatisfying(
                             IbidException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.STORE_BACKEND))

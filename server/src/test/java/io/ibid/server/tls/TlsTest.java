@@ -12,6 +12,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.tls.Authorities;
@@ -51,7 +52,7 @@ import org.slf4j.LoggerFactory;
 public class TlsTest {
     private static CertificateAuthority authority(Path folder) throws IOException {
         Files.createDirectories(folder.resolve("ditto_auth"));
-        return CertificateAuthority.open(folder, "demo");
+        return CertificateAuthority.open(folder, "demo", DataCipher.NONE);
     }
 
     /** Writes {@code cert.pem} and {@code key.pem} into a new folder, and returns the certificate. */
@@ -101,8 +102,8 @@ public class TlsTest {
         try (RealServer server =
                         new RealServer(folder, options -> options.tls(new TlsChoice.FromOwnAuthority(List.of())));
                 HttpClient client = HttpClient.newBuilder()
-                        .sslContext(TrustedCertificates.trusting(
-                                        List.of(CertificateAuthority.open(server.database.directory(), "demo")
+                        .sslContext(TrustedCertificates.trusting(List.of(
+                                        CertificateAuthority.open(server.database.directory(), "demo", DataCipher.NONE)
                                                 .certificate()))
                                 .context())
                         .build()) {

@@ -8,6 +8,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.server.RealServer;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.http.Row;
@@ -36,9 +37,9 @@ public final class TransferRoutesTest {
     /** The only format of this module's tests. A transfer with the option {@code endless} runs until it is cancelled. */
     public static final class OneIdPerLine implements FileFormats {
         @Override
-        public List<String> importFile(Path file, Map<String, String> options, Transfer transfer) {
+        public List<String> importFile(SealedFile file, Map<String, String> options, Transfer transfer) {
             try {
-                for (String id : Files.readAllLines(file)) {
+                for (String id : Files.readAllLines(file.path())) {
                     Value.Struct arguments =
                             Value.Struct.builder().put("id", Value.of(id)).build();
                     transfer.execute("INSERT INTO lines DOCUMENTS ({'_id': :id})", arguments)

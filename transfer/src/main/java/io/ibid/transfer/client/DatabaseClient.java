@@ -44,6 +44,11 @@ public interface DatabaseClient {
         return null;
     }
 
+    /** Whether the database is encrypted on this machine, so that temporary files must be too. */
+    default boolean isEncrypted() {
+        return false;
+    }
+
     /** The permissions to check before the first upload, if uploads cannot be withdrawn. */
     default Permissions uploaderPermissions() {
         return Permissions.ALL;

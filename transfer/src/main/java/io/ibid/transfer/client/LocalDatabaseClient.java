@@ -31,6 +31,11 @@ public class LocalDatabaseClient implements DatabaseClient {
     }
 
     @Override
+    public boolean isEncrypted() {
+        return database.cipher().encrypts();
+    }
+
+    @Override
     public HeldContent addAttachment(InputStream content) {
         return database.attachments().add(content);
     }

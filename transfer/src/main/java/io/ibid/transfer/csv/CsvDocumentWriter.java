@@ -1,11 +1,14 @@
 package io.ibid.transfer.csv;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import de.siegmar.fastcsv.writer.QuoteStrategy;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.core.value.ValueOrder;
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.transfer.file.DocumentWriter;
 import io.ibid.transfer.file.TypedDocument;
 import io.ibid.transfer.file.Warnings;
@@ -13,6 +16,8 @@ import io.ibid.transfer.message.Printable;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.OutputStreamWriter;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -34,7 +39,7 @@ public final class CsvDocumentWriter implements DocumentWriter {
     private final char separator;
     private final UnaryOperator<String> escaping;
     private final Warnings warnings;
-    private final Path spoolFile;
+    private final SealedFile spoolFile;
     private final BufferedWriter spool;
     private final SortedSet<String> fields = new TreeSet<>(
             Comparator.comparing((String name) -> !name.equals("_id")).thenComparing(ValueOrder.KEYS));
@@ -42,15 +47,17 @@ public final class CsvDocumentWriter implements DocumentWriter {
     /**
      * @param isTerminal whether control characters are escaped; CSV has no escapes, so an import would not undo that
      * @param scratch the folder for the temporary file
+     * @param isEncrypted whether that file is encrypted
      */
-    public CsvDocumentWriter(Writer out, char separator, boolean isTerminal, Path scratch, Warnings warnings)
+    public CsvDocumentWriter(
+            Writer out, char separator, boolean isTerminal, Path scratch, boolean isEncrypted, Warnings warnings)
             throws IOException {
         this.out = out;
         this.separator = separator;
         this.escaping = isTerminal ? Printable::lines : UnaryOperator.identity();
         this.warnings = warnings;
-        this.spoolFile = Files.createTempFile(scratch, ".ibid-export-", ".jsonl");
-        this.spool = Files.newBufferedWriter(spoolFile);
+        this.spoolFile = SealedFile.temporary(Files.createTempFile(scratch, ".ibid-export-", ".jsonl"), isEncrypted);
+        this.spool = new BufferedWriter(new OutputStreamWriter(spoolFile.write(), UTF_8.newEncoder()));
     }
 
     @Override
@@ -86,7 +93,7 @@ public final class CsvDocumentWriter implements DocumentWriter {
                 .lineDelimiter(LineDelimiter.CRLF)
                 .quoteStrategy(row)
                 .build(out);
-        try (BufferedReader lines = Files.newBufferedReader(spoolFile)) {
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(spoolFile.read(), UTF_8))) {
             row.write(fields.stream().<Value>map(Value::of).toList(), table);
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 row.write(
@@ -106,7 +113,7 @@ public final class CsvDocumentWriter implements DocumentWriter {
         try {
             spool.close();
         } finally {
-            Files.delete(spoolFile);
+            Files.delete(spoolFile.path());
         }
     }
 

@@ -2,6 +2,7 @@ package io.ibid.transfer.file;
 
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_BYTES;
 
+import io.ibid.peer.encryption.SealedFile;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.FilterInputStream;
 import java.io.IOException;
@@ -37,7 +38,7 @@ public final class InputFile implements AutoCloseable {
             "53514c69746520666f726d6174", "a SQLite database; export its tables as CSV or JSON");
 
     private final FileName name;
-    private final Path content;
+    private final SealedFile content;
     private final boolean isCopy;
     private final long size;
     private final boolean isGzip;
@@ -46,13 +47,13 @@ public final class InputFile implements AutoCloseable {
     private final boolean isSampleWhole;
     private LongConsumer progress = position -> {};
 
-    private InputFile(FileName name, Path content, boolean isCopy, @Nullable Charset given, Warnings warnings)
+    private InputFile(FileName name, SealedFile content, boolean isCopy, @Nullable Charset given, Warnings warnings)
             throws IOException {
         this.name = name;
         this.content = content;
         this.isCopy = isCopy;
-        this.size = Files.size(content);
-        try (InputStream in = Files.newInputStream(content)) {
+        this.size = Files.size(content.path());
+        try (InputStream in = content.read()) {
             this.isGzip = HexFormat.of().formatHex(in.readNBytes(2)).equals("1f8b");
         }
         byte[] start;
@@ -73,23 +74,26 @@ public final class InputFile implements AutoCloseable {
     }
 
     /**
-     * @param file {@code -} for stdin
+     * @param content with the path {@code -} for stdin
+     * @param encryptsCopy whether the copy of a pipe is encrypted
      * @param encoding null to detect it
      */
-    public static InputFile open(Path file, FileName name, @Nullable Charset encoding, Warnings warnings) {
+    public static InputFile open(
+            SealedFile content, boolean encryptsCopy, FileName name, @Nullable Charset encoding, Warnings warnings) {
+        Path file = content.path();
         if (Files.isDirectory(file)) {
             throw CommandFailure.failure(file + " is a folder");
         }
         try {
             if (file.toString().equals("-")) {
-                return copyOf(System.in, new FileName("stdin"), encoding, warnings);
+                return copyOf(System.in, encryptsCopy, new FileName("stdin"), encoding, warnings);
             }
             // On some systems, a second open of /dev/stdin continues where the first one has stopped.
             if (Files.isRegularFile(file) && !file.startsWith("/dev/stdin") && !file.startsWith("/dev/fd")) {
-                return new InputFile(name, file, false, encoding, warnings);
+                return new InputFile(name, content, false, encoding, warnings);
             }
             try (InputStream pipe = Files.newInputStream(file)) {
-                return copyOf(pipe, name, encoding, warnings);
+                return copyOf(pipe, encryptsCopy, name, encoding, warnings);
             }
         } catch (NoSuchFileException missing) {
             throw CommandFailure.failure("there is no file " + missing.getFile());
@@ -98,16 +102,17 @@ public final class InputFile implements AutoCloseable {
         }
     }
 
-    private static InputFile copyOf(InputStream pipe, FileName name, @Nullable Charset encoding, Warnings warnings)
+    private static InputFile copyOf(
+            InputStream pipe, boolean isEncrypted, FileName name, @Nullable Charset encoding, Warnings warnings)
             throws IOException {
-        Path copy = Files.createTempFile("ibid-import-", null);
+        SealedFile copy = SealedFile.temporary(Files.createTempFile("ibid-import-", null), isEncrypted);
         try {
-            try (OutputStream out = Files.newOutputStream(copy)) {
+            try (OutputStream out = copy.write()) {
                 pipe.transferTo(out);
             }
             return new InputFile(name, copy, true, encoding, warnings);
         } catch (IOException | RuntimeException failure) {
-            Files.delete(copy);
+            Files.delete(copy.path());
             throw failure;
         }
     }
@@ -125,7 +130,7 @@ public final class InputFile implements AutoCloseable {
     }
 
     private InputStream openBytes() throws IOException {
-        InputStream counted = new FilterInputStream(Files.newInputStream(content)) {
+        InputStream counted = new FilterInputStream(content.read()) {
             private long position;
 
             @Override
@@ -189,10 +194,11 @@ public final class InputFile implements AutoCloseable {
     public void close() {
         try {
             if (isCopy) {
-                Files.delete(content);
+                Files.delete(content.path());
             }
         } catch (IOException kept) {
-            throw CommandFailure.failure("cannot delete the temporary file " + content + ": " + kept.getMessage());
+            throw CommandFailure.failure(
+                    "cannot delete the temporary file " + content.path() + ": " + kept.getMessage());
         }
     }
 }

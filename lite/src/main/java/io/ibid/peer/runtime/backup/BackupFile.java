@@ -10,6 +10,9 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.platform.Hex;
 import io.ibid.core.value.Sha256;
+import io.ibid.peer.encryption.BrokenSealException;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.EncryptionKey;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
 import java.io.DataInputStream;
@@ -21,6 +24,7 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.InflaterInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
@@ -42,11 +46,18 @@ public final class BackupFile implements Closeable {
     private final ZipFile zip;
     private final String checksum;
     private final Manifest manifest;
+    private final @Nullable EncryptionKey key;
 
-    private BackupFile(ZipFile zip, String checksum) throws IOException {
+    /** The entries before the data key are plain. */
+    private DataCipher cipher = DataCipher.NONE;
+
+    private BackupFile(ZipFile zip, String checksum, @Nullable EncryptionKey key) throws IOException {
         this.zip = zip;
         this.checksum = checksum;
-        checkVersion();
+        this.key = key;
+        if (readVersion() == BackupFormat.ENCRYPTED_VERSION) {
+            this.cipher = unwrapDataKey(key);
+        }
         this.manifest = readManifest();
         checkEntries();
     }
@@ -54,10 +65,12 @@ public final class BackupFile implements Closeable {
     /**
      * Reads the whole file to verify it.
      *
-     * @throws IbidException {@code store/format} for a file that is no backup or of a newer version, {@code store/corrupt} for a truncated or
+     * @param key opens an encrypted backup, and encrypts the databases that are restored from any backup
+     * @throws IbidException {@code encryption/…} for an intact file that the key does not open,
+     *     {@code store/format} for a file that is no backup or of a newer version, {@code store/corrupt} for a truncated or
      *     damaged one. The message calls the file "it"
      */
-    public static BackupFile open(Path file) throws IOException {
+    public static BackupFile open(Path file, @Nullable EncryptionKey key) throws IOException {
         String checksum;
         try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "r")) {
             checksum = verifyChecksum(bytes);
@@ -65,12 +78,12 @@ public final class BackupFile implements Closeable {
         try {
             ZipFile zip = new ZipFile(file.toFile());
             try {
-                return new BackupFile(zip, checksum);
+                return new BackupFile(zip, checksum, key);
             } catch (Throwable e) {
                 zip.close();
                 throw e;
             }
-        } catch (ZipException | EOFException e) {
+        } catch (ZipException | EOFException | BrokenSealException e) {
             throw damaged(e.getMessage());
         }
     }
@@ -127,17 +140,28 @@ public final class BackupFile implements Closeable {
         return new String(bytes, ISO_8859_1);
     }
 
-    private void checkVersion() throws IOException {
+    private int readVersion() throws IOException {
         String version = new String(readSmall(BackupFormat.VERSION_ENTRY), UTF_8).strip();
         if (!version.matches("[0-9]{1,9}")) {
             throw damaged("its version is not a number");
         }
-        if (Integer.parseInt(version) != BackupFormat.VERSION) {
+        int number = Integer.parseInt(version);
+        if (number != BackupFormat.VERSION && number != BackupFormat.ENCRYPTED_VERSION) {
             throw new IbidException(
                     ErrorCode.STORE_FORMAT,
-                    "it has backup format " + version + ", and this version of Ibid reads format "
-                            + BackupFormat.VERSION + "; use the version that wrote it, or a newer one");
+                    "it has backup format " + version + ", and this version of Ibid reads formats "
+                            + BackupFormat.VERSION + " and " + BackupFormat.ENCRYPTED_VERSION
+                            + "; use the version that wrote it, or a newer one");
         }
+        return number;
+    }
+
+    private DataCipher unwrapDataKey(@Nullable EncryptionKey given) throws IOException {
+        if (given == null) {
+            throw new IbidException(
+                    ErrorCode.ENCRYPTION_KEY_REQUIRED, "it is encrypted; give its key with --encryption-key FILE");
+        }
+        return given.unwrap(readSmall(BackupFormat.KEY_ENTRY), "it");
     }
 
     private Manifest readManifest() throws IOException {
@@ -152,6 +176,9 @@ public final class BackupFile implements Closeable {
     /** No entry's name ever becomes a path; an archive with other entries than its manifest's is refused all the same. */
     private void checkEntries() {
         List<String> expected = new ArrayList<>(List.of(BackupFormat.VERSION_ENTRY));
+        if (isEncrypted()) {
+            expected.add(BackupFormat.KEY_ENTRY);
+        }
         for (Manifest.Database database : manifest.databases()) {
             database.storedFiles().forEach(file -> expected.add(BackupFormat.authEntry(database.id(), file)));
             expected.add(BackupFormat.storeEntry(database.id()));
@@ -167,6 +194,15 @@ public final class BackupFile implements Closeable {
         return manifest;
     }
 
+    public boolean isEncrypted() {
+        return cipher.encrypts();
+    }
+
+    @Nullable
+    EncryptionKey key() {
+        return key;
+    }
+
     /** Identifies the backup. */
     String checksum() {
         return checksum;
@@ -177,7 +213,9 @@ public final class BackupFile implements Closeable {
         if (entry == null) {
             throw damaged("it lacks the entry " + name);
         }
-        return new DataInputStream(new BufferedInputStream(zip.getInputStream(entry), BLOCK_BYTES));
+        InputStream stored = zip.getInputStream(entry);
+        InputStream plain = isEncrypted() ? new InflaterInputStream(cipher.opening(name, stored)) : stored;
+        return new DataInputStream(new BufferedInputStream(plain, BLOCK_BYTES));
     }
 
     byte[] readSmall(String name) throws IOException {

@@ -9,6 +9,12 @@ final class BackupFormat {
 
     static final int VERSION = 1;
 
+    /** Has the {@link #KEY_ENTRY} after the version. Each further entry is compressed with zlib, and then sealed as a stream under its name. */
+    static final int ENCRYPTED_VERSION = 2;
+
+    /** The backup's own data key, wrapped by the key of its databases. */
+    static final String KEY_ENTRY = "ibid_encryption";
+
     /** The last entry. */
     static final String MANIFEST_ENTRY = "manifest.json";
 

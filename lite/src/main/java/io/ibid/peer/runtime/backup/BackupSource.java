@@ -4,22 +4,29 @@ import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.file.Damage;
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Metadata;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.SealedLines;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
+import io.ibid.peer.runtime.folder.SideFiles;
 import io.ibid.peer.runtime.folder.StoreKind;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -33,6 +40,8 @@ public final class BackupSource implements AutoCloseable {
 
     private final String databaseId;
     private final Path folder;
+    private final @Nullable EncryptionKey key;
+    private final DataCipher cipher;
     private final Blobs blobs;
     private final Checkpoint checkpoint;
     private final Deque<Runnable> releases;
@@ -49,10 +58,26 @@ public final class BackupSource implements AutoCloseable {
 
     /** @param releases what {@link #close} runs, first to last */
     BackupSource(DatabaseDirectory directory, Checkpoint checkpoint, Deque<Runnable> releases) {
-        this(directory.identity().databaseId(), directory.path(), directory.blobs(), checkpoint, releases);
+        this(
+                directory.identity().databaseId(),
+                directory.path(),
+                directory.encryptionKey(),
+                directory.cipher(),
+                directory.blobs(),
+                checkpoint,
+                releases);
     }
 
-    private BackupSource(String databaseId, Path folder, Blobs blobs, Checkpoint checkpoint, Deque<Runnable> releases) {
+    private BackupSource(
+            String databaseId,
+            Path folder,
+            @Nullable EncryptionKey key,
+            DataCipher cipher,
+            Blobs blobs,
+            Checkpoint checkpoint,
+            Deque<Runnable> releases) {
+        this.key = key;
+        this.cipher = cipher;
         this.databaseId = databaseId;
         this.folder = folder;
         this.blobs = blobs;
@@ -63,13 +88,20 @@ public final class BackupSource implements AutoCloseable {
     /**
      * A store that this process has open without a database on it, as a follower in a cluster has.
      *
-     * @param folder holds the database's keys
+     * @param options their folder holds the database's keys
      * @param snapshot a state between two commits; closed with the source
      */
-    public static BackupSource ofSnapshot(String databaseId, Path folder, Blobs blobs, Snapshot snapshot) {
+    public static BackupSource ofSnapshot(DatabaseOptions options, Blobs blobs, Snapshot snapshot) {
         Deque<Runnable> releases = new ArrayDeque<>();
         releases.push(snapshot::close);
-        return new BackupSource(databaseId, folder, blobs, new Checkpoint(snapshot, snapshot), releases);
+        return new BackupSource(
+                options.databaseId(),
+                Objects.requireNonNull(options.directory()),
+                options.encryptionKey(),
+                DatabaseDirectory.cipherOf(options),
+                blobs,
+                new Checkpoint(snapshot, snapshot),
+                releases);
     }
 
     /**
@@ -112,6 +144,11 @@ public final class BackupSource implements AutoCloseable {
         return checkpoint;
     }
 
+    /** The key of the database, which also encrypts its backup. */
+    public @Nullable EncryptionKey encryptionKey() {
+        return key;
+    }
+
     StoreKind store() {
         return StoreKind.of(folder);
     }
@@ -140,7 +177,7 @@ public final class BackupSource implements AutoCloseable {
                 if (BackupFormat.AUTH_FILE.matcher(name).matches()
                         && isAuthFileWanted.test(name)
                         && Files.isRegularFile(file)) {
-                    contents.put(name, Files.readAllBytes(file));
+                    contents.put(name, SideFiles.cipherOf(file, cipher).readFile(file));
                 }
             }
         } catch (IOException e) {
@@ -160,7 +197,7 @@ public final class BackupSource implements AutoCloseable {
                 for (Path file : files.filter(Files::isRegularFile).toList()) {
                     String name = logs.relativize(file).toString().replace(File.separatorChar, '/');
                     if (BackupFormat.LOG_FILE.matcher(name).matches()) {
-                        contents.put(name, out -> Files.copy(file, out));
+                        contents.put(name, out -> copyLog(file, out));
                     }
                 }
             } catch (IOException | UncheckedIOException e) {
@@ -168,6 +205,15 @@ public final class BackupSource implements AutoCloseable {
             }
         }
         return contents;
+    }
+
+    private void copyLog(Path file, OutputStream out) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            if (SealedLines.copy(in, SideFiles.cipherOf(file, cipher), out, DataCipher.NONE) > 0) {
+                throw new IbidException(
+                        ErrorCode.STORE_CORRUPT, "the file " + file + " is damaged or was altered" + Damage.REMEDY);
+            }
+        }
     }
 
     /** Any thread; idempotent. A backup that still reads the source fails with {@code store/closed}. */

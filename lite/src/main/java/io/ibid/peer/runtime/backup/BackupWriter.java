@@ -8,6 +8,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.Release;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.EncryptionKey;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -18,8 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.zip.Deflater;
+import java.util.zip.DeflaterOutputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Streams a backup. It writes no file, and keeps one store entry or one block of an attachment in memory. All attachments of a database share
@@ -30,16 +34,19 @@ public final class BackupWriter {
 
     private final ChecksumOutput checksum;
     private final ZipOutputStream zip;
-    private final DataOutputStream data;
+    private DataCipher cipher = DataCipher.NONE;
+
+    private interface Content {
+        void writeTo(DataOutputStream data) throws IOException;
+    }
 
     private BackupWriter(OutputStream out) {
         this.checksum = new ChecksumOutput(out);
         this.zip = new ZipOutputStream(checksum);
-        this.data = new DataOutputStream(new BufferedOutputStream(zip, BLOCK_BYTES));
     }
 
     /**
-     * Writes the databases into the stream. Closes neither.
+     * Writes the databases into the stream. Closes neither. If they have a key, which is the same for all, it encrypts the backup.
      *
      * @throws IOException when the stream fails
      * @throws IbidException when a database cannot be read; the stream then ends with the message, which {@link BackupFile} reports
@@ -60,7 +67,7 @@ public final class BackupWriter {
 
     private Manifest writeAll(List<BackupSource> sources) throws IOException {
         Instant createdAt = Instant.now().truncatedTo(ChronoUnit.SECONDS);
-        writeFile(BackupFormat.VERSION_ENTRY, (BackupFormat.VERSION + "\n").getBytes(UTF_8));
+        writeHeader(sources.getFirst().encryptionKey());
         List<Manifest.Database> databases = new ArrayList<>();
         for (BackupSource source : sources) {
             try {
@@ -79,8 +86,21 @@ public final class BackupWriter {
         return manifest;
     }
 
+    private void writeHeader(@Nullable EncryptionKey key) throws IOException {
+        int version = key == null ? BackupFormat.VERSION : BackupFormat.ENCRYPTED_VERSION;
+        writeFile(BackupFormat.VERSION_ENTRY, (version + "\n").getBytes(UTF_8));
+        if (key != null) {
+            DataCipher ofBackup = DataCipher.random();
+            writeFile(BackupFormat.KEY_ENTRY, key.wrap(ofBackup));
+            cipher = ofBackup;
+        }
+    }
+
     private Manifest.Database writeDatabase(BackupSource source) throws IOException {
         String id = source.databaseId();
+        if (source.encryptionKey() != null && !cipher.encrypts()) {
+            throw new AssertionError("the encrypted database " + id + " would enter a plain backup");
+        }
         SortedMap<String, byte[]> authFiles = source.authFiles();
         for (var file : authFiles.entrySet()) {
             writeFile(BackupFormat.authEntry(id, file.getKey()), file.getValue());
@@ -102,11 +122,10 @@ public final class BackupWriter {
     private List<String> writeLogFiles(BackupSource source) throws IOException {
         List<String> paths = new ArrayList<>();
         for (var file : source.logFiles().entrySet()) {
-            beginEntry(
+            writeEntry(
                     BackupFormat.authEntry(source.databaseId(), Manifest.Database.logName(paths.size())),
-                    Deflater.BEST_SPEED);
-            file.getValue().writeTo(data);
-            endEntry();
+                    Deflater.BEST_SPEED,
+                    file.getValue()::writeTo);
             paths.add(file.getKey());
         }
         return paths;
@@ -114,34 +133,36 @@ public final class BackupWriter {
 
     private long writeStore(BackupSource source) throws IOException {
         long[] entries = {0};
-        beginEntry(BackupFormat.storeEntry(source.databaseId()), Deflater.BEST_SPEED);
-        source.checkpoint().forEachEntry((key, value) -> {
-            data.writeInt(key.length);
-            data.write(key);
-            data.writeInt(value.length);
-            data.write(value);
-            entries[0]++;
-        });
-        endEntry();
+        writeEntry(
+                BackupFormat.storeEntry(source.databaseId()),
+                Deflater.BEST_SPEED,
+                data -> source.checkpoint().forEachEntry((key, value) -> {
+                    data.writeInt(key.length);
+                    data.write(key);
+                    data.writeInt(value.length);
+                    data.write(value);
+                    entries[0]++;
+                }));
         return entries[0];
     }
 
     /** Most large attachments are compressed already. */
     private long writeAttachments(BackupSource source) throws IOException {
         long[] files = {0};
-        beginEntry(BackupFormat.attachmentsEntry(source.databaseId()), Deflater.NO_COMPRESSION);
-        source.checkpoint().forEachFile((id, length) -> {
-            data.write(id.bytes());
-            data.writeLong(length);
-            copyContent(source.blobs(), id, length);
-            files[0]++;
-        });
-        endEntry();
+        writeEntry(
+                BackupFormat.attachmentsEntry(source.databaseId()),
+                Deflater.NO_COMPRESSION,
+                data -> source.checkpoint().forEachFile((id, length) -> {
+                    data.write(id.bytes());
+                    data.writeLong(length);
+                    copyContent(source.blobs(), id, length, data);
+                    files[0]++;
+                }));
         return files[0];
     }
 
     /** Verifies the content on the way. Unlike the store's blocks, a file has no checksum that reading it would check. */
-    private void copyContent(Blobs blobs, AttachmentId id, long length) throws IOException {
+    private void copyContent(Blobs blobs, AttachmentId id, long length, OutputStream data) throws IOException {
         ContentDigest digest = new ContentDigest();
         try (Blobs.Reading file = blobs.open(id.toString())) {
             if (file == null) {
@@ -168,18 +189,36 @@ public final class BackupWriter {
     }
 
     private void writeFile(String name, byte[] content) throws IOException {
-        beginEntry(name, Deflater.BEST_SPEED);
-        data.write(content);
-        endEntry();
+        writeEntry(name, Deflater.BEST_SPEED, data -> data.write(content));
     }
 
-    private void beginEntry(String name, int level) throws IOException {
-        zip.setLevel(level);
+    private void writeEntry(String name, int level, Content content) throws IOException {
+        zip.setLevel(cipher.encrypts() ? Deflater.NO_COMPRESSION : level);
         zip.putNextEntry(new ZipEntry(name));
+        Deflater deflater = new Deflater(level);
+        try {
+            OutputStream entry = cipher.encrypts()
+                    ? new DeflaterOutputStream(cipher.sealing(name, new EntryOutput()), deflater, BLOCK_BYTES)
+                    : new EntryOutput();
+            DataOutputStream data = new DataOutputStream(new BufferedOutputStream(entry, BLOCK_BYTES));
+            content.writeTo(data);
+            data.close();
+        } finally {
+            deflater.end();
+        }
+        zip.closeEntry();
     }
 
-    private void endEntry() throws IOException {
-        data.flush();
-        zip.closeEntry();
+    /** The current entry. Closing it leaves the archive open. */
+    private final class EntryOutput extends OutputStream {
+        @Override
+        public void write(int octet) throws IOException {
+            zip.write(octet);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            zip.write(bytes, offset, length);
+        }
     }
 }

@@ -11,13 +11,15 @@ import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.disk.DurableDirectory;
-import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedLines;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.RestoreStaging;
 import io.ibid.peer.runtime.folder.Salvage;
+import io.ibid.peer.runtime.folder.SideFiles;
 import io.ibid.peer.runtime.folder.StoreKind;
 import java.io.DataInputStream;
 import java.io.EOFException;
@@ -43,13 +45,13 @@ public final class Restore {
 
     /** A change to each database after its check, and before it gets its name. */
     public interface Amendment {
-        Amendment NONE = (databaseId, folder, store) -> List.of();
+        Amendment NONE = (databaseId, folder, cipher, store) -> List.of();
 
         /**
          * @param store whose replacements are written afterwards
          * @return sentences for the operator
          */
-        List<String> apply(String databaseId, Path folder, Checkpoint store) throws IOException;
+        List<String> apply(String databaseId, Path folder, DataCipher cipher, Checkpoint store) throws IOException;
 
         /** An interrupted restore is completed only by one whose amendment has the same name. */
         default String name() {
@@ -81,8 +83,8 @@ public final class Restore {
             throws IOException {
         Restore restore = new Restore(backup, onDamage);
         Manifest manifest = backup.manifest();
-        try (RestoreStaging staging =
-                new RestoreStaging(dataFolder, backup.checksum() + amendment.name(), manifest.databaseIds())) {
+        String restoreId = backup.checksum() + amendment.name() + (backup.key() == null ? "" : " encrypted");
+        try (RestoreStaging staging = new RestoreStaging(dataFolder, restoreId, manifest.databaseIds())) {
             if (!staging.isVerified()) {
                 staging.begin();
                 for (Manifest.Database database : manifest.databases()) {
@@ -96,10 +98,14 @@ public final class Restore {
     }
 
     private void build(Manifest.Database database, Path folder) throws IOException {
-        DatabaseOptions standard = DatabaseOptions.peer(folder, database.id());
+        DatabaseOptions standard = DatabaseOptions.peer(folder, database.id()).encryptedWith(backup.key());
         DatabaseOptions options = StoreKind.chosenOr(standard, database.store()).chosenIn(standard);
-        loadAuthFiles(database, folder);
-        loadLogFiles(database, folder);
+        DurableDirectory.createPrivate(folder);
+        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
+            DataCipher cipher = DatabaseDirectory.cipherOf(options);
+            loadAuthFiles(database, folder, cipher);
+            loadLogFiles(database, folder, cipher);
+        }
         try (DatabaseDirectory directory = new DatabaseDirectory(options)) {
             loadStore(database, directory.durable());
             requireOwner(database.id(), directory.durable());
@@ -109,7 +115,7 @@ public final class Restore {
         }
         List<Finding> findings = Inspection.run(options);
         if (!findings.isEmpty() && onDamage == OnDamage.SALVAGE) {
-            Salvage.run(folder, database.id()).losses().forEach(loss -> notes.add(database.id() + ": " + loss));
+            Salvage.run(options).losses().forEach(loss -> notes.add(database.id() + ": " + loss));
             findings = Inspection.run(options);
         }
         if (!findings.isEmpty()) {
@@ -120,16 +126,16 @@ public final class Restore {
         }
     }
 
-    private void loadAuthFiles(Manifest.Database database, Path folder) throws IOException {
+    private void loadAuthFiles(Manifest.Database database, Path folder, DataCipher cipher) throws IOException {
         Path auth = folder.resolve(BackupFormat.AUTH_FOLDER);
-        DurableDirectory.createPrivate(folder);
         DurableDirectory.createPrivate(auth);
         for (String file : database.authFiles()) {
-            DurableFile.createSecret(auth.resolve(file), backup.readSmall(BackupFormat.authEntry(database.id(), file)));
+            SideFiles.cipherOf(auth.resolve(file), cipher)
+                    .writeFile(auth.resolve(file), backup.readSmall(BackupFormat.authEntry(database.id(), file)));
         }
     }
 
-    private void loadLogFiles(Manifest.Database database, Path folder) throws IOException {
+    private void loadLogFiles(Manifest.Database database, Path folder, DataCipher cipher) throws IOException {
         for (int i = 0; i < database.logFiles().size(); i++) {
             Path file =
                     folder.resolve(LogRouter.FOLDER).resolve(database.logFiles().get(i));
@@ -137,7 +143,7 @@ public final class Restore {
             DurableDirectory.create(parent);
             try (InputStream in = backup.stream(BackupFormat.authEntry(database.id(), Manifest.Database.logName(i)));
                     FileOutputStream out = new FileOutputStream(file.toFile())) {
-                in.transferTo(out);
+                SealedLines.copy(in, DataCipher.NONE, out, SideFiles.cipherOf(file, cipher));
                 out.getFD().sync();
             }
             DurableDirectory.sync(parent);
@@ -145,10 +151,13 @@ public final class Restore {
     }
 
     private void amend(String databaseId, Path folder, Amendment amendment) throws IOException {
-        try (DatabaseDirectory directory = new DatabaseDirectory(DatabaseOptions.peer(folder, databaseId));
+        try (DatabaseDirectory directory = new DatabaseDirectory(
+                        DatabaseOptions.peer(folder, databaseId).encryptedWith(backup.key()));
                 Snapshot snapshot = directory.durable().snapshot()) {
             Checkpoint store = new Checkpoint(snapshot, snapshot);
-            amendment.apply(databaseId, folder, store).forEach(note -> notes.add(databaseId + ": " + note));
+            amendment
+                    .apply(databaseId, folder, directory.cipher(), store)
+                    .forEach(note -> notes.add(databaseId + ": " + note));
             BatchedWrites writes = new BatchedWrites(directory.durable());
             store.writeReplacements(writes.batch());
             writes.flush();

@@ -36,6 +36,12 @@ public final class Conversion {
         to.requireUsable(folder, options.databaseId());
         try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
             StoreKind from = StoreKind.of(folder);
+            if (DatabaseDirectory.cipherOf(options).encrypts() && from != to) {
+                throw new IbidException(
+                        ErrorCode.VALIDATION,
+                        "the database in " + folder + " is encrypted, and the store " + to
+                                + " cannot be; add --decrypt");
+            }
             if (from != to) {
                 try (FolderUpdate update = new FolderUpdate(folder)) {
                     copyStore(folder, DatabaseDirectory.engine(options), update.stage(STORE), to.engine());
@@ -49,7 +55,7 @@ public final class Conversion {
         }
     }
 
-    private static void copyStore(Path folder, StoreEngine from, Path copy, StoreEngine to) throws IOException {
+    static void copyStore(Path folder, StoreEngine from, Path copy, StoreEngine to) throws IOException {
         try (Storage source = DatabaseDirectory.openStore(folder, from, Profile.SMALL);
                 Snapshot original = source.snapshot()) {
             try (Storage target = to.open(copy, Profile.SMALL);

@@ -15,7 +15,7 @@ import java.nio.file.Path;
  */
 public final class DatabaseDeletion {
     private static final String ENTRIES =
-            "{ditto_store,ditto_auth,ditto_attachments,ditto_replication,ditto_system_info,ditto_logs,ibid_salvage,ibid_damaged-*,ibid_diverged,ibid_set_aside-*}";
+            "{ditto_store,ditto_auth,ditto_attachments,ditto_replication,ditto_system_info,ditto_logs,ibid_encryption,ibid_encryption.new,ibid_salvage,ibid_damaged-*,ibid_diverged,ibid_set_aside-*}";
 
     private DatabaseDeletion() {}
 

@@ -8,6 +8,8 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.engine.ProcessMemory;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The directory of one database, locked while it is open: {@code ditto_store} holds documents and sync metadata,
@@ -29,6 +32,8 @@ public final class DatabaseDirectory implements AutoCloseable {
     private final Deque<Runnable> releases = new ArrayDeque<>();
     private final Path path;
     private final StoreIdentity identity;
+    private final @Nullable EncryptionKey encryptionKey;
+    private final DataCipher cipher;
     private final DeviceKey deviceKey;
     private final Storage durable;
     private final Storage scratch;
@@ -50,8 +55,10 @@ public final class DatabaseDirectory implements AutoCloseable {
             if (leadership == null) {
                 releases.push(lock(path, options)::close);
             }
-            StoreEngine engine = engine(path);
-            this.deviceKey = DeviceKey.open(path.resolve("ditto_auth"));
+            this.encryptionKey = options.encryptionKey();
+            this.cipher = DataKeyFile.open(path, encryptionKey);
+            StoreEngine engine = StoreKind.of(path).engine(cipher);
+            this.deviceKey = DeviceKey.open(path.resolve("ditto_auth"), cipher);
             FolderResidence residence = new FolderResidence(path.resolve("ditto_auth"));
             ReplicaFolder.Marker replica = ReplicaFolder.marker(path);
             Residence place;
@@ -69,7 +76,7 @@ public final class DatabaseDirectory implements AutoCloseable {
             releases.push(durable::close);
             this.scratch = new ScratchStorage(path.resolve("ditto_replication"), engine);
             releases.push(scratch::close);
-            Blobs local = new FileBlobs(path.resolve("ditto_attachments"));
+            Blobs local = FolderBlobs.inDatabase(path, cipher);
             this.blobs = leadership == null ? local : leadership.blobs(local);
         } catch (Throwable e) {
             close();
@@ -98,13 +105,23 @@ public final class DatabaseDirectory implements AutoCloseable {
             DatabaseDeletion.completeIfBegun(path);
             FolderUpdate.recover(path);
             if (!FormatMarker.hasDatabase(path)) {
-                FormatMarker.mark(path, databaseId, StoreKind.forNewFolder(options));
+                markNew(path, options);
             }
             FormatMarker.check(path, databaseId).requireUsable(path, databaseId);
             return lock::close;
         } catch (Throwable e) {
             lock.close();
             throw e;
+        }
+    }
+
+    private static void markNew(Path path, DatabaseOptions options) {
+        EncryptionKey key = options.encryptionKey();
+        if (key == null) {
+            FormatMarker.mark(path, options.databaseId(), StoreKind.forNewFolder(options));
+        } else {
+            DataKeyFile.write(path.resolve(DataKeyFile.FILE), key, DataCipher.random());
+            FormatMarker.markEncrypted(path, options.databaseId());
         }
     }
 
@@ -116,11 +133,16 @@ public final class DatabaseDirectory implements AutoCloseable {
 
     /** The engine of a directory that this process has locked. */
     public static StoreEngine engine(DatabaseOptions options) {
-        return engine(Objects.requireNonNull(options.directory()));
+        return StoreKind.of(Objects.requireNonNull(options.directory())).engine(cipherOf(options));
     }
 
-    private static StoreEngine engine(Path path) {
-        return StoreKind.of(path).engine();
+    /**
+     * The cipher of an existing directory.
+     *
+     * @throws IbidException {@code encryption/…} if the options' key does not fit
+     */
+    public static DataCipher cipherOf(DatabaseOptions options) {
+        return DataKeyFile.open(Objects.requireNonNull(options.directory()), options.encryptionKey());
     }
 
     /** The id of the database in a directory; empty if it has none. */
@@ -152,6 +174,14 @@ public final class DatabaseDirectory implements AutoCloseable {
 
     public StoreIdentity identity() {
         return identity;
+    }
+
+    public @Nullable EncryptionKey encryptionKey() {
+        return encryptionKey;
+    }
+
+    public DataCipher cipher() {
+        return cipher;
     }
 
     public DeviceKey deviceKey() {

@@ -12,6 +12,7 @@ import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.transport.tls.SharedKey;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import org.jspecify.annotations.Nullable;
  * @param environment variables that set system parameters, see {@link io.ibid.core.settings.Parameters}
  * @param parameters system parameters by name, which win over the environment
  * @param leadership on the leader of a replicated database, what it writes through; else null
+ * @param encryptionKey that of the directory; null if it is not encrypted
  */
 public record DatabaseOptions(
         @Nullable Path directory,
@@ -44,7 +46,8 @@ public record DatabaseOptions(
         @Nullable SharedKey sharedKey,
         Map<String, String> environment,
         Value.Struct parameters,
-        @Nullable Leadership leadership) {
+        @Nullable Leadership leadership,
+        @Nullable EncryptionKey encryptionKey) {
 
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
     private static final Pattern UUID = Pattern.compile("[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}");
@@ -72,7 +75,7 @@ public record DatabaseOptions(
             @Nullable SharedKey sharedKey,
             Map<String, String> environment,
             Value.Struct parameters) {
-        this(directory, databaseId, profile, server, workers, sharedKey, environment, parameters, null);
+        this(directory, databaseId, profile, server, workers, sharedKey, environment, parameters, null, null);
     }
 
     /** Without a shared key and without configured parameters. */
@@ -99,25 +102,82 @@ public record DatabaseOptions(
     /** The same with other variables than those of the process. */
     public DatabaseOptions under(Map<String, String> variables) {
         return new DatabaseOptions(
-                directory, databaseId, profile, server, workers, sharedKey, variables, parameters, leadership);
+                directory,
+                databaseId,
+                profile,
+                server,
+                workers,
+                sharedKey,
+                variables,
+                parameters,
+                leadership,
+                encryptionKey);
     }
 
     /** The same for a group of peers that know each other by a key. */
     public DatabaseOptions sharing(@Nullable SharedKey key) {
         return new DatabaseOptions(
-                directory, databaseId, profile, server, workers, key, environment, parameters, leadership);
+                directory,
+                databaseId,
+                profile,
+                server,
+                workers,
+                key,
+                environment,
+                parameters,
+                leadership,
+                encryptionKey);
+    }
+
+    /** The same for a directory that is, or will be, encrypted with this key. */
+    public DatabaseOptions encryptedWith(@Nullable EncryptionKey key) {
+        return new DatabaseOptions(
+                directory, databaseId, profile, server, workers, sharedKey, environment, parameters, leadership, key);
+    }
+
+    /** The same in another directory. */
+    public DatabaseOptions in(Path folder) {
+        return new DatabaseOptions(
+                folder,
+                databaseId,
+                profile,
+                server,
+                workers,
+                sharedKey,
+                environment,
+                parameters,
+                leadership,
+                encryptionKey);
     }
 
     /** The same with these system parameters. */
     public DatabaseOptions withParameters(Value.Struct values) {
         return new DatabaseOptions(
-                directory, databaseId, profile, server, workers, sharedKey, environment, values, leadership);
+                directory,
+                databaseId,
+                profile,
+                server,
+                workers,
+                sharedKey,
+                environment,
+                values,
+                leadership,
+                encryptionKey);
     }
 
     /** The same for one term as the leader of a replicated database. */
     public DatabaseOptions leading(Leadership term) {
         return new DatabaseOptions(
-                directory, databaseId, profile, server, workers, sharedKey, environment, parameters, term);
+                directory,
+                databaseId,
+                profile,
+                server,
+                workers,
+                sharedKey,
+                environment,
+                parameters,
+                term,
+                encryptionKey);
     }
 
     /**
@@ -129,7 +189,17 @@ public record DatabaseOptions(
         Path folder = directory == null
                 ? null
                 : directory.toAbsolutePath().normalize().resolveSibling(checked);
-        return new DatabaseOptions(folder, checked, Profile.SMALL, server, workers, sharedKey, environment, parameters);
+        return new DatabaseOptions(
+                folder,
+                checked,
+                Profile.SMALL,
+                server,
+                workers,
+                sharedKey,
+                environment,
+                parameters,
+                null,
+                encryptionKey);
     }
 
     /** What the core is opened with. */

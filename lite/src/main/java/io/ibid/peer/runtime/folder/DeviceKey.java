@@ -4,7 +4,8 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.BrokenSealException;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.P256Signatures;
 import io.ibid.peer.transport.tls.PublicPoint;
 import java.io.IOException;
@@ -49,7 +50,7 @@ public final class DeviceKey implements Signatures {
      *
      * @throws IbidException {@code store/corrupt} when one of its files is damaged, as far as that shows at a glance: see {@link #check}
      */
-    static DeviceKey open(Path directory) {
+    static DeviceKey open(Path directory, DataCipher cipher) {
         Path privateFile = directory.resolve(PRIVATE_FILE);
         Path publicFile = directory.resolve(PUBLIC_FILE);
         try {
@@ -57,11 +58,11 @@ public final class DeviceKey implements Signatures {
             if (!Files.exists(privateFile)) {
                 KeyPair pair = generate();
                 // The private file comes last: it is what says that the pair is complete.
-                DurableFile.write(publicFile, pair.getPublic().getEncoded(), false);
-                DurableFile.write(privateFile, pair.getPrivate().getEncoded(), true);
+                cipher.writeFile(publicFile, pair.getPublic().getEncoded());
+                cipher.writeFile(privateFile, pair.getPrivate().getEncoded());
             }
-            byte[] privateBytes = Files.readAllBytes(privateFile);
-            byte[] publicBytes = Files.readAllBytes(publicFile);
+            byte[] privateBytes = readFile(cipher, privateFile);
+            byte[] publicBytes = readFile(cipher, publicFile);
             KeyFactory keys = KeyFactory.getInstance("EC");
             PrivateKey privateKey =
                     read(privateFile, () -> keys.generatePrivate(new PKCS8EncodedKeySpec(privateBytes)));
@@ -77,6 +78,14 @@ public final class DeviceKey implements Signatures {
         } catch (IOException | GeneralSecurityException e) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND, "Cannot read the device key in " + directory + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static byte[] readFile(DataCipher cipher, Path file) throws IOException {
+        try {
+            return cipher.readFile(file);
+        } catch (BrokenSealException e) {
+            throw damaged(file, e);
         }
     }
 

@@ -1,6 +1,5 @@
 package io.ibid.peer.runtime.folder;
 
-import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
@@ -23,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Attachment content as one file per blob: {@code NAME} when it is finished, {@code NAME.fetch} while it is put together in any order,
  * {@code NUMBER.part} while it is written from its beginning. Any thread.
  */
-public final class FileBlobs implements Blobs {
+final class FileBlobs implements FolderBlobs {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,128}");
     private static final String PARTIAL = ".fetch";
 
@@ -37,14 +36,8 @@ public final class FileBlobs implements Blobs {
         this.directory = directory;
     }
 
-    /** The files in a database's folder, which this process has locked. */
-    public static Blobs inDatabase(Path folder) {
-        return new FileBlobs(folder.resolve("ditto_attachments"));
-    }
-
-    /** The names of the finished and the partial files in a database's folder. */
-    public static List<String> namesInDatabase(Path folder) {
-        Path directory = folder.resolve("ditto_attachments");
+    @Override
+    public List<String> names() {
         try (Stream<Path> files = Files.list(directory)) {
             return files.map(file -> String.valueOf(file.getFileName()).replace(PARTIAL, ""))
                     .filter(NAME.asMatchPredicate())
@@ -56,7 +49,7 @@ public final class FileBlobs implements Blobs {
         }
     }
 
-    private Path file(String name) {
+    Path file(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("invalid blob name \"" + name + "\"");
         }
@@ -68,7 +61,7 @@ public final class FileBlobs implements Blobs {
     }
 
     @Override
-    public Writing append() {
+    public FileWriting append() {
         FileTree.create(directory);
         Path part = directory.resolve(PARTS.incrementAndGet() + ".part");
         try {
@@ -191,7 +184,7 @@ public final class FileBlobs implements Blobs {
         }
     }
 
-    private final class FileWriting implements Writing {
+    final class FileWriting implements Writing {
         private final Path part;
         private final FileChannel channel;
         private long length;
@@ -203,9 +196,13 @@ public final class FileBlobs implements Blobs {
 
         @Override
         public void write(byte[] bytes, int offset, int count) {
+            writeAt(length, bytes, offset, count);
+            length += count;
+        }
+
+        void writeAt(long position, byte[] bytes, int offset, int count) {
             try {
-                FileBlobs.write(channel, length, bytes, offset, count);
-                length += count;
+                FileBlobs.write(channel, position, bytes, offset, count);
             } catch (IOException e) {
                 throw failure("Cannot write " + part, e);
             }

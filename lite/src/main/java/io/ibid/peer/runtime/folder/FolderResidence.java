@@ -129,6 +129,10 @@ final class FolderResidence implements Residence {
                 : "";
     }
 
+    static boolean isMark(Path file) {
+        return String.valueOf(file.getFileName()).startsWith(PREFIX);
+    }
+
     /** Whether anything was ever written to the store of this folder. */
     boolean isMarked() {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {

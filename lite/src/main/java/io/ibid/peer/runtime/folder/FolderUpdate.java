@@ -4,6 +4,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.EncryptionKey;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
@@ -59,6 +61,13 @@ final class FolderUpdate implements AutoCloseable {
     /** @param kind the store that the folder has afterwards */
     void commit(StoreKind kind) {
         FormatMarker.mark(staged, FormatMarker.databaseId(folder), kind);
+        FormatMarker.markUpdating(folder);
+    }
+
+    /** As {@link #commit}, for entries that are sealed with a new data key. */
+    void commitEncrypted(EncryptionKey key, DataCipher cipher) throws IOException {
+        DataKeyFile.write(stage(DataKeyFile.FILE), key, cipher);
+        FormatMarker.markEncrypted(staged, FormatMarker.databaseId(folder));
         FormatMarker.markUpdating(folder);
     }
 

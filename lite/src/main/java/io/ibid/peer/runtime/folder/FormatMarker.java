@@ -24,6 +24,8 @@ final class FormatMarker {
     /** The format from the commit of a {@link FolderUpdate} to its end. */
     private static final String UPDATING = "ibid directory, partly converted";
 
+    private static final String ENCRYPTED = format(StoreKind.SORTED_FILES) + ", encrypted";
+
     private FormatMarker() {}
 
     private static String format(StoreKind kind) {
@@ -75,7 +77,11 @@ final class FormatMarker {
                 return kind;
             }
         }
-        return null;
+        return found.equals(ENCRYPTED) ? StoreKind.SORTED_FILES : null;
+    }
+
+    static boolean isEncrypted(Path directory) {
+        return line(directory, 0).equals(ENCRYPTED);
     }
 
     /** Empty if the marker names no database. */
@@ -98,6 +104,11 @@ final class FormatMarker {
 
     static void mark(Path directory, String databaseId, StoreKind kind) {
         write(directory, format(kind) + "\n" + databaseId);
+    }
+
+    /** The {@link DataKeyFile} must be durable by now. */
+    static void markEncrypted(Path directory, String databaseId) {
+        write(directory, ENCRYPTED + "\n" + databaseId);
     }
 
     static void markDeleting(Path directory) {

@@ -10,6 +10,7 @@ import io.ibid.core.store.Store;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.image.BlobTable;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -36,6 +37,9 @@ public final class Inspection {
             try (Snapshot snapshot = directory.durable().snapshot()) {
                 List<Finding> findings = new ArrayList<>(Check.run(snapshot));
                 findings.addAll(ContentCheck.run(new BlobTable(directory.durable()), directory.blobs()));
+                for (Path file : new SideFiles(directory.path(), directory.cipher()).damaged()) {
+                    findings.add(new Finding("files", file.toString(), "it is damaged or was altered"));
+                }
                 return findings;
             }
         } finally {

@@ -2,7 +2,7 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.DurableDirectory;
-import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.login.LoginStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** The logins in a file that its owner alone may read. */
-public record LoginFile(Path file) implements LoginStore {
+public record LoginFile(Path file, DataCipher cipher) implements LoginStore {
     private static final Logger LOG = Logs.of(LoginFile.class);
 
     @Override
@@ -21,7 +21,7 @@ public record LoginFile(Path file) implements LoginStore {
             return null;
         }
         try {
-            return Files.readAllBytes(file);
+            return cipher.readFile(file);
         } catch (IOException e) {
             LOG.warn("Cannot read the saved login in {}; a new login is needed: {}", file, e.getMessage());
             return null;
@@ -30,7 +30,7 @@ public record LoginFile(Path file) implements LoginStore {
 
     @Override
     public void write(byte[] content) throws IOException {
-        DurableFile.write(file, content, true);
+        cipher.writeFile(file, content);
     }
 
     @Override

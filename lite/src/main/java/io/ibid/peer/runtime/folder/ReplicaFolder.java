@@ -8,9 +8,12 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.BrokenSealException;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.Arrays;
@@ -25,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReplicaFolder {
     private static final String MARKER = "ibid_cluster";
     private static final String DIVERGED = "ibid_diverged";
-    private static final String SET_ASIDE = "ibid_set_aside-";
+    static final String SET_ASIDE = "ibid_set_aside-";
     private static final String AUTH = "ditto_auth/";
     /** The keys that identify a database. The private key follows the public one, because it says that the pair is complete. */
     public static final List<String> KEY_FILES =
@@ -93,13 +96,13 @@ public final class ReplicaFolder {
     }
 
     /** The device key and the CA of an existing database, by file name. Creates those that it lacks. */
-    public static Value.Struct keyFiles(Path folder, String databaseId) {
-        DeviceKey.open(folder.resolve(AUTH)).check();
-        CertificateAuthority.open(folder, databaseId);
+    public static Value.Struct keyFiles(Path folder, String databaseId, DataCipher cipher) {
+        DeviceKey.open(folder.resolve(AUTH), cipher).check();
+        CertificateAuthority.open(folder, databaseId, cipher);
         Value.Struct.Builder files = Value.Struct.builder();
         for (String name : KEY_FILES) {
             try {
-                files.put(name, new Value.Binary(Files.readAllBytes(folder.resolve(name))));
+                files.put(name, new Value.Binary(cipher.readFile(folder.resolve(name))));
             } catch (IOException e) {
                 throw failure("read", folder.resolve(name), e);
             }
@@ -112,14 +115,16 @@ public final class ReplicaFolder {
      *
      * @throws IbidException {@code io/already-exists} if the folder holds another store, which stays as it is
      */
-    public static void prepare(Path folder, String databaseId, Marker marker, Value.Struct keyFiles) {
-        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(DatabaseOptions.peer(folder, databaseId))) {
+    public static void prepare(DatabaseOptions options, Marker marker, Value.Struct keyFiles) {
+        Path folder = Objects.requireNonNull(options.directory());
+        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
+            DataCipher cipher = DatabaseDirectory.cipherOf(options);
             Marker found = marker(folder);
             if (isStandalone(folder) || (found != null && !found.equals(marker))) {
                 String owner = found == null ? "a single server" : "the Kafka topic " + found.topic();
                 throw new IbidException(
                         ErrorCode.IO_ALREADY_EXISTS,
-                        "the cluster already has a database " + databaseId + ", and " + folder
+                        "the cluster already has a database " + options.databaseId() + ", and " + folder
                                 + " holds another one, which belongs to " + owner + "; move that folder away");
             }
             if (found == null) {
@@ -127,14 +132,17 @@ public final class ReplicaFolder {
             }
             FileTree.create(folder.resolve(AUTH));
             for (String name : KEY_FILES) {
-                writeIfChanged(folder.resolve(name), ((Value.Binary) keyFiles.get(name)).bytes());
+                writeIfChanged(folder.resolve(name), ((Value.Binary) keyFiles.get(name)).bytes(), cipher);
             }
         }
     }
 
     /** Marks a folder whose store is, or will be, a copy of the log. */
     public static void mark(Path folder, Marker marker) {
-        writeIfChanged(folder.resolve(MARKER), (marker.clusterId() + "\n" + marker.topic() + "\n").getBytes(US_ASCII));
+        writeIfChanged(
+                folder.resolve(MARKER),
+                (marker.clusterId() + "\n" + marker.topic() + "\n").getBytes(US_ASCII),
+                DataCipher.NONE);
     }
 
     /** Why the store was found to have writes that its log has lost; null if it never was. */
@@ -149,7 +157,7 @@ public final class ReplicaFolder {
 
     /** The note stays until the store is {@linkplain #setAside set aside}. */
     public static void noteDivergence(Path folder, String reason) {
-        writeIfChanged(folder.resolve(DIVERGED), (reason + "\n").getBytes(UTF_8));
+        writeIfChanged(folder.resolve(DIVERGED), (reason + "\n").getBytes(UTF_8), DataCipher.NONE);
     }
 
     /**
@@ -158,16 +166,21 @@ public final class ReplicaFolder {
      *
      * @return that data folder, in which the old replica opens for reading
      */
-    public static Path setAside(Path folder, String databaseId, Marker next, Value.Struct keyFiles) {
-        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(DatabaseOptions.peer(folder, databaseId))) {
+    public static Path setAside(DatabaseOptions options, Marker next, Value.Struct keyFiles) {
+        Path folder = Objects.requireNonNull(options.directory());
+        String databaseId = options.databaseId();
+        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
             Marker old = Objects.requireNonNull(marker(folder));
             Path data =
                     folder.resolve(SET_ASIDE + old.topic().substring(old.topic().lastIndexOf('-') + 1));
             Path kept = data.resolve(databaseId);
-            prepare(kept, databaseId, old, keyFiles);
-            if (!DatabaseDirectory.hasStore(kept)) {
-                FormatMarker.mark(kept, databaseId, StoreKind.of(folder));
+            FileTree.create(kept);
+            for (String name : List.of(DataKeyFile.FILE, FormatMarker.FILE)) {
+                if (!DatabaseDirectory.hasStore(kept) && Files.exists(folder.resolve(name))) {
+                    DurableFile.write(kept.resolve(name), Files.readAllBytes(folder.resolve(name)), true);
+                }
             }
+            prepare(options.in(kept), old, keyFiles);
             for (String name : List.of("ditto_attachments", "ditto_store", DIVERGED)) {
                 if (Files.exists(folder.resolve(name))) {
                     DurableFile.move(folder.resolve(name), kept.resolve(name));
@@ -194,13 +207,21 @@ public final class ReplicaFolder {
         boolean unused = folder.toFile().delete();
     }
 
-    private static void writeIfChanged(Path file, byte[] content) {
+    private static void writeIfChanged(Path file, byte[] content, DataCipher cipher) {
         try {
-            if (!Files.exists(file) || !Arrays.equals(Files.readAllBytes(file), content)) {
-                DurableFile.write(file, content, true);
+            if (!holds(file, content, cipher)) {
+                cipher.writeFile(file, content);
             }
         } catch (IOException e) {
             throw failure("write", file, e);
+        }
+    }
+
+    private static boolean holds(Path file, byte[] content, DataCipher cipher) throws IOException {
+        try {
+            return Arrays.equals(cipher.readFile(file), content);
+        } catch (NoSuchFileException | BrokenSealException e) {
+            return false;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.attachment.ContentCheck;
+import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.platform.AboveApi26;
@@ -12,6 +13,7 @@ import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
 import io.ibid.peer.runtime.thread.SecureRandomness;
@@ -21,7 +23,9 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -33,10 +37,10 @@ import java.util.stream.Stream;
 public final class Salvage {
     private static final String STORE = DatabaseDirectory.STORE;
     private static final String ATTACHMENTS = "ditto_attachments";
-    private static final String KEPT_PREFIX = "ibid_damaged-";
+    static final String KEPT_PREFIX = "ibid_damaged-";
 
     /** Holds the copy of what is readable, and the store that is built from it. */
-    private static final String WORK = "ibid_salvage";
+    static final String WORK = "ibid_salvage";
 
     /**
      * @param documents how many the new store has
@@ -49,17 +53,19 @@ public final class Salvage {
     private final Path store;
     private final Path work;
     private final StoreEngine engine;
+    private final DataCipher cipher;
 
-    private Salvage(Path folder, StoreEngine engine) {
-        this.engine = engine;
+    private Salvage(Path folder, DataCipher cipher) {
+        this.cipher = cipher;
+        this.engine = StoreKind.of(folder).engine(cipher);
         this.folder = folder;
         this.store = folder.resolve(STORE);
         this.work = folder.resolve(WORK);
     }
 
     /** @throws IbidException as {@link Inspection#run}, but {@code store/corrupt} only for the device key and for a store that is gone */
-    public static Outcome run(Path folder, String databaseId) {
-        DatabaseOptions options = DatabaseOptions.peer(folder, databaseId);
+    public static Outcome run(DatabaseOptions options) {
+        Path folder = Objects.requireNonNull(options.directory());
         try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
             if (ReplicaFolder.marker(folder) != null) {
                 throw new IbidException(
@@ -67,10 +73,10 @@ public final class Salvage {
                         "Cannot salvage " + folder + ": it is a replica in a cluster; move it away, and the server"
                                 + " rebuilds it at its next start");
             }
-            DeviceKey key = DeviceKey.open(folder.resolve("ditto_auth"));
+            DataCipher cipher = DatabaseDirectory.cipherOf(options);
+            DeviceKey key = DeviceKey.open(folder.resolve("ditto_auth"), cipher);
             key.check();
-            return new Salvage(folder, DatabaseDirectory.engine(options))
-                    .replaceStore(new StoreIdentity(databaseId, key.publicPoint()));
+            return new Salvage(folder, cipher).replaceStore(new StoreIdentity(options.databaseId(), key.publicPoint()));
         } catch (IOException | UncheckedIOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot salvage " + folder + ": " + e, e);
         }
@@ -82,7 +88,7 @@ public final class Salvage {
         Path kept = keptDirectory(lastKeptNumber() + 1);
         FileTree.create(kept);
         Outcome outcome;
-        try (SalvageFiles report = new SalvageFiles(kept)) {
+        try (SalvageFiles report = new SalvageFiles(kept, cipher)) {
             outcome = new Outcome(rebuild(identity, report), report.summary(), kept);
             linkAttachments(kept.resolve(ATTACHMENTS));
         } catch (IOException | RuntimeException e) {
@@ -93,7 +99,9 @@ public final class Salvage {
         DurableFile.move(store, kept.resolve(STORE));
         DurableFile.move(work.resolve(STORE), store);
         FileTree.delete(work);
-        return outcome;
+        List<String> losses = new ArrayList<>(outcome.losses());
+        new SideFiles(folder, cipher).salvage(kept, losses::add);
+        return new Outcome(outcome.documents(), losses, kept);
     }
 
     /** A salvage that was killed between its two moves has left no store in place: it starts again from the old one. */
@@ -134,7 +142,7 @@ public final class Salvage {
     }
 
     private void dropDamagedContents(Storage rebuilt, SalvageReport report) {
-        FileBlobs blobs = new FileBlobs(folder.resolve(ATTACHMENTS));
+        Blobs blobs = FolderBlobs.inDatabase(folder, cipher);
         BlobTable table = new BlobTable(rebuilt);
         for (List<Finding> findings = ContentCheck.run(table, blobs);
                 !findings.isEmpty();

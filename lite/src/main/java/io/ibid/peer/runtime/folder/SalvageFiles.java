@@ -4,6 +4,8 @@ import io.ibid.core.store.check.SalvageReport;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedLines;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -19,12 +21,14 @@ import java.util.TreeSet;
 /** Writes what a salvage reports into a directory: {@code report.txt}, and {@code rescued-N.jsonl} for each collection. One thread. */
 final class SalvageFiles implements SalvageReport, Closeable {
     private final Path directory;
+    private final DataCipher cipher;
     private final Writer report;
     private final List<String> firstLosses = new ArrayList<>();
     private final SortedSet<String> rescues = new TreeSet<>();
     private long losses;
 
-    SalvageFiles(Path directory) throws IOException {
+    SalvageFiles(Path directory, DataCipher cipher) throws IOException {
+        this.cipher = cipher;
         this.directory = directory;
         this.report = Files.newBufferedWriter(directory.resolve("report.txt"));
     }
@@ -35,7 +39,7 @@ final class SalvageFiles implements SalvageReport, Closeable {
             firstLosses.add(sentence);
         }
         try {
-            report.append(sentence).append('\n');
+            report.append(SealedLines.seal(cipher, sentence)).append('\n');
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -45,9 +49,13 @@ final class SalvageFiles implements SalvageReport, Closeable {
     public void rescued(int collectionNumber, String collection, Value.Struct document) {
         Path file = directory.resolve("rescued-" + collectionNumber + ".jsonl");
         rescues.add("the fields of documents dropped from " + collection + " are in " + file
-                + "; ibid import can load them");
+                + (cipher.encrypts() ? "; ibid decrypt prints them for ibid import" : "; ibid import can load them"));
         try {
-            Files.writeString(file, Json.write(document) + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+            Files.writeString(
+                    file,
+                    SealedLines.seal(cipher, Json.write(document)) + "\n",
+                    StandardOpenOption.CREATE,
+                    StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -67,7 +75,7 @@ final class SalvageFiles implements SalvageReport, Closeable {
     public void close() throws IOException {
         try (report) {
             for (String rescue : rescues) {
-                report.append(rescue).append('\n');
+                report.append(SealedLines.seal(cipher, rescue)).append('\n');
             }
         }
     }

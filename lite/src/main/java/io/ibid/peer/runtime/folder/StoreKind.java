@@ -2,7 +2,7 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.engine.SortedEngine;
 import io.ibid.peer.engine.StoreEngine;
 import java.nio.file.Path;
@@ -60,8 +60,11 @@ public enum StoreKind {
         return FormatMarker.kind(folder);
     }
 
-    /** The store of a new folder: the user's choice, or else RocksDB if the program has it. */
+    /** The store of a new folder: sorted files if it is encrypted, or else the user's choice, or else RocksDB if the program has it. */
     static StoreKind forNewFolder(DatabaseOptions options) {
+        if (options.encryptionKey() != null) {
+            return SORTED_FILES;
+        }
         return chosenOr(options, ROCKS_ENGINE == null ? SORTED_FILES : ROCKSDB);
     }
 
@@ -107,9 +110,16 @@ public enum StoreKind {
     }
 
     public StoreEngine engine() {
+        return engine(DataCipher.NONE);
+    }
+
+    public StoreEngine engine(DataCipher cipher) {
+        if (this == ROCKSDB && cipher.encrypts()) {
+            throw new AssertionError("RocksDB cannot be encrypted");
+        }
         return switch (this) {
             case ROCKSDB -> Objects.requireNonNull(ROCKS_ENGINE, "RocksDB needs ibid-peer");
-            case SORTED_FILES -> new SortedEngine(StoreCipher.NONE);
+            case SORTED_FILES -> new SortedEngine(cipher.forStore());
         };
     }
 

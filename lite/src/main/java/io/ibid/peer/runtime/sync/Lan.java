@@ -246,7 +246,7 @@ final class Lan {
     }
 
     private Discovering startDiscovery(Plan plan) throws IOException {
-        NeighbourFile file = new NeighbourFile(setup.neighbourFile());
+        NeighbourFile file = new NeighbourFile(setup.neighbourFile(), setup.cipher());
         Transport.Listener listener = plan.port() == 0 ? listenAgain(plan, file.port()) : listen(plan, plan.port());
         try {
             NeighbourTable table = new NeighbourTable(

@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.sync;
 
 import io.ibid.core.env.PeerKey;
 import io.ibid.peer.discovery.Discovery;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.SharedKey;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -16,4 +17,5 @@ public record LanSetup(
         String databaseId,
         @Nullable SharedKey sharedKey,
         Path neighbourFile,
+        DataCipher cipher,
         Discovery.Platform platform) {}

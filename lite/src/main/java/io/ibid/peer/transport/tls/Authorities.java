@@ -5,6 +5,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.tls.CertificateAuthority.HostCertificate;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -51,9 +52,9 @@ public record Authorities(
      * @param stored the entry of the local state; if it is null, the first authority is read from the folder or created there
      * @throws IbidException {@code store/corrupt} if the entry or the file is damaged
      */
-    public static Authorities load(@Nullable Value stored, Path folder, String databaseId) {
+    public static Authorities load(@Nullable Value stored, Path folder, String databaseId, DataCipher cipher) {
         if (stored == null) {
-            return of(CertificateAuthority.open(folder, databaseId));
+            return of(CertificateAuthority.open(folder, databaseId, cipher));
         }
         String damaged = "the stored certificate authorities of " + databaseId + " are damaged; restore a backup";
         if (!(stored instanceof Value.Struct fields

@@ -7,7 +7,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.value.Sha256;
-import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.BrokenSealException;
+import io.ibid.peer.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -68,24 +69,24 @@ public final class CertificateAuthority {
      *
      * @throws IbidException {@code store/corrupt} if its file is damaged, {@code store/backend} if the file cannot be read or written
      */
-    public static synchronized CertificateAuthority open(Path folder, String databaseId) {
+    public static synchronized CertificateAuthority open(Path folder, String databaseId, DataCipher cipher) {
         Path file = folder.resolve(FILE);
         try {
             if (Files.notExists(file)) {
-                DurableFile.write(file, generate(databaseId), true);
+                cipher.writeFile(file, generate(databaseId));
             }
-            return parse(Files.readString(file, StandardCharsets.ISO_8859_1), databaseId);
-        } catch (IOException e) {
-            throw new IbidException(
-                    ErrorCode.STORE_BACKEND,
-                    "cannot read or create the certificate authority " + file + ": " + e.getMessage(),
-                    e);
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
+            return parse(new String(cipher.readFile(file), StandardCharsets.ISO_8859_1), databaseId);
+        } catch (BrokenSealException | GeneralSecurityException | IllegalArgumentException e) {
             throw new IbidException(
                     ErrorCode.STORE_CORRUPT,
                     "the certificate authority " + file
                             + " is damaged; restore it from a backup, or delete it to create"
                             + " a new one, which every client must then trust anew",
+                    e);
+        } catch (IOException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    "cannot read or create the certificate authority " + file + ": " + e.getMessage(),
                     e);
         }
     }

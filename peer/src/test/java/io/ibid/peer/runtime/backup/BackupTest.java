@@ -98,7 +98,7 @@ class BackupTest {
     }
 
     private BackupFile file(byte[] bytes) throws IOException {
-        return BackupFile.open(Files.write(Files.createTempFile(temporary, "", ".backup"), bytes));
+        return BackupFile.open(Files.write(Files.createTempFile(temporary, "", ".backup"), bytes), null);
     }
 
     private List<String> restore(byte[] bytes, Restore.OnDamage onDamage) throws IOException {
@@ -192,7 +192,7 @@ class BackupTest {
 
     @Test
     void a_right_checksum_does_not_excuse_the_content() throws IOException {
-        assertRefused(edited(text -> text.equals("1\n") ? "2\n" : text), "backup format 2", "newer");
+        assertRefused(edited(text -> text.equals("1\n") ? "3\n" : text), "backup format 3", "newer");
         assertRefused(edited(text -> text.replace("device_key.pub", "../../../x")), "not the name of a key file");
         assertRefused(edited(text -> text.replace("shop", "../x")), "invalid database id");
         assertRefused(edited(text -> text.equals("shop/store") ? "/store" : text), "entries are not those");

@@ -263,7 +263,7 @@ class DiskThresholdTest {
         try (Tuning.Scope scope =
                 smallest().with(DiskThreshold.CHECK_FINDINGS, 3).install()) {
             assertThat(Inspection.run(options)).hasSize(3);
-            Salvage.Outcome outcome = Salvage.run(options.directory(), "t");
+            Salvage.Outcome outcome = Salvage.run(DatabaseOptions.peer(options.directory(), "t"));
             assertThat(outcome.documents()).isEqualTo(15);
             assertThat(outcome.losses()).hasSize(4).last().asString().startsWith("7 more losses");
             assertThat(Files.readAllLines(outcome.kept().resolve("report.txt"))).hasSize(10);

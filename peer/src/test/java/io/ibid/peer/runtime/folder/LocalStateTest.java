@@ -69,7 +69,8 @@ class LocalStateTest {
             storage.write(batch);
         }
         assertThat(Inspection.run(copy)).singleElement().asString().contains("local state");
-        assertThat(Salvage.run(copy.directory(), "t").losses()).hasSize(1);
+        assertThat(Salvage.run(DatabaseOptions.peer(copy.directory(), "t")).losses())
+                .hasSize(1);
         try (OpenDatabase database = OpenDatabase.open(copy)) {
             assertThat(database.localState().list("keys")).containsExactly(entry("a", ONE));
         }

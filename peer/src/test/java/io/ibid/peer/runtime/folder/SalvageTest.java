@@ -64,7 +64,7 @@ class SalvageTest {
     /** Salvages, and asserts that the result is whole and that every old file is kept. */
     private Salvage.Outcome salvage() throws IOException {
         SortedMap<String, Integer> before = fingerprints(store());
-        Salvage.Outcome outcome = Salvage.run(folder(), ID);
+        Salvage.Outcome outcome = Salvage.run(DatabaseOptions.peer(folder(), ID));
         assertThat(fingerprints(outcome.kept().resolve("ditto_store"))).isEqualTo(before);
         assertThat(Inspection.run(DatabaseOptions.peer(folder(), ID))).isEmpty();
         return outcome;
@@ -326,7 +326,7 @@ class SalvageTest {
         Files.move(
                 store(),
                 Files.createDirectory(folder().resolve("ibid_damaged-1")).resolve("ditto_store"));
-        assertThat(Salvage.run(folder(), ID).documents()).isEqualTo(300);
+        assertThat(Salvage.run(DatabaseOptions.peer(folder(), ID)).documents()).isEqualTo(300);
         assertThat(folder().resolve("ibid_salvage")).doesNotExist();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.folder.LoginFile;
 import io.ibid.peer.transport.MockIdentityService;
 import io.ibid.peer.transport.TestKeys;
@@ -36,7 +37,7 @@ class KeptLoginsTest {
     }
 
     private Login login(long issuedAtMs, Login.Lifetime lifetime) {
-        PeerCredential credential = CertificateAuthority.open(directory, "shop")
+        PeerCredential credential = CertificateAuthority.open(directory, "shop", DataCipher.NONE)
                 .issue(
                         PeerKey.of(TestKeys.point(TestKeys.device())),
                         MockIdentityService.grant(Permissions.ALL, issuedAtMs));
@@ -45,7 +46,7 @@ class KeptLoginsTest {
 
     private KeptLogins open() {
         KeptLogins logins = new KeptLogins();
-        logins.keepIn(new LoginFile(directory.resolve("logins")));
+        logins.keepIn(new LoginFile(directory.resolve("logins"), DataCipher.NONE));
         return logins;
     }
 

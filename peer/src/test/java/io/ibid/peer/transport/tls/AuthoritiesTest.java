@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
@@ -23,9 +24,9 @@ class AuthoritiesTest {
     @BeforeEach
     void rotate(@TempDir Path folder) throws Exception {
         Files.createDirectories(folder.resolve("ditto_auth"));
-        before = Authorities.load(null, folder, "shop");
-        during = Authorities.load(before.rotated(Instant.EPOCH).encode(), folder, "shop");
-        after = Authorities.load(during.retired().encode(), folder, "shop");
+        before = Authorities.load(null, folder, "shop", DataCipher.NONE);
+        during = Authorities.load(before.rotated(Instant.EPOCH).encode(), folder, "shop", DataCipher.NONE);
+        after = Authorities.load(during.retired().encode(), folder, "shop", DataCipher.NONE);
     }
 
     private static PeerKey newDevice() throws Exception {

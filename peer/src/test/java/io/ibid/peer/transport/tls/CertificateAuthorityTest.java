@@ -8,6 +8,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.sync.wire.Limits;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.MockIdentityService;
 import io.ibid.peer.transport.TestKeys;
 import java.io.IOException;
@@ -31,19 +32,20 @@ class CertificateAuthorityTest {
     void create() throws IOException {
         file = folder.resolve(CertificateAuthority.FILE);
         Files.createDirectories(file.getParent());
-        authority = CertificateAuthority.open(folder, "shop");
+        authority = CertificateAuthority.open(folder, "shop", DataCipher.NONE);
     }
 
     @Test
     void it_is_created_once_and_damage_is_reported() throws IOException {
-        assertThat(CertificateAuthority.open(folder, "shop").certificate()).isEqualTo(authority.certificate());
+        assertThat(CertificateAuthority.open(folder, "shop", DataCipher.NONE).certificate())
+                .isEqualTo(authority.certificate());
         String whole = Files.readString(file);
         String certificate = Pem.of(authority.certificate());
         for (String damaged : new String[] {
             "", whole.substring(0, whole.length() - 60), certificate, SharedKey.generatePem() + certificate
         }) {
             Files.writeString(file, damaged);
-            assertThatThrownBy(() -> CertificateAuthority.open(folder, "shop"))
+            assertThatThrownBy(() -> CertificateAuthority.open(folder, "shop", DataCipher.NONE))
                     .hasMessageContaining(file + " is damaged");
         }
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.PeerKey;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.MockIdentityService;
 import io.ibid.peer.transport.TestKeys;
 import java.io.IOException;
@@ -21,7 +22,7 @@ class ProofTest {
 
     private CertificateAuthority authority(String name) throws IOException {
         Files.createDirectories(directory.resolve(name).resolve("ditto_auth"));
-        return CertificateAuthority.open(directory.resolve(name), "shop");
+        return CertificateAuthority.open(directory.resolve(name), "shop", DataCipher.NONE);
     }
 
     private static PeerKey newPeer() {

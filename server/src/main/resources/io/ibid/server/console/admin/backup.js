@@ -46,7 +46,7 @@ export function Backup() {
   const url = scope === 'database' ? location.origin + location.pathname : serverUrl().href;
   return html`
     <${Page} title="Backup" description="A consistent copy of documents, attachments and keys. Reads and writes continue while it is made.">
-      <${Card} title="Download a backup" description="The file holds secrets and is not encrypted. Stay on this page until it is complete.">
+      <${Card} title="Download a backup" description="The file holds secrets, and is encrypted only if the server is. Stay on this page until it is complete.">
         <div class="stack">
           <div class="row">
             ${kind === 'server' && can('operator') && html`<${Segmented} label="Contents" items=${scopes} value=${scope} onChange=${setScope} />`}

@@ -1,0 +1,159 @@
+package io.ibid.peer.encryption;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ibid.core.storage.file.FileCipher;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.peer.disk.DurableFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Seals the data of one folder, backup or temporary file under a random data key. {@link #NONE} passes everything through. Thread-safe.
+ *
+ * <p>The data key itself encrypts nothing. Each message and each file of a store has a key of its own, derived from a random salt and from a
+ * context that says where it belongs. No counter is stored, so neither a crash nor a copy of the folder can repeat a nonce.
+ */
+public final class DataCipher {
+    public static final DataCipher NONE = new DataCipher(null);
+
+    private static final int SALT_BYTES = StoreCipher.SALT_BYTES;
+
+    /** What sealing adds to a message: the salt before it, and the tag after it. */
+    public static final int OVERHEAD_BYTES = SALT_BYTES + AesGcm.TAG_BYTES;
+
+    private static final byte FOR_MESSAGE = 1;
+    private static final byte FOR_STORE_FILE = 2;
+    private static final byte FOR_NAME_SALT = 3;
+    private static final String NAME_CONTEXT = "name";
+
+    private final byte @Nullable [] key;
+
+    DataCipher(byte @Nullable [] key) {
+        this.key = key;
+    }
+
+    public static DataCipher random() {
+        return new DataCipher(EncryptionKey.randomBytes(EncryptionKey.BYTES));
+    }
+
+    public boolean encrypts() {
+        return key != null;
+    }
+
+    byte[] key() {
+        return Objects.requireNonNull(key);
+    }
+
+    private AesGcm messageCipher(byte[] salt, String context) {
+        return AesGcm.forMessage(derive(FOR_MESSAGE, salt, context));
+    }
+
+    private byte[] derive(byte use, byte[] salt, String context) {
+        return Hkdf.expand(key(), new byte[] {use}, salt, context.getBytes(UTF_8));
+    }
+
+    /** @param context the message opens only with the same one */
+    public byte[] seal(String context, byte[] plain) {
+        return encrypts() ? seal(EncryptionKey.randomBytes(SALT_BYTES), context, plain) : plain;
+    }
+
+    private byte[] seal(byte[] salt, String context, byte[] plain) {
+        byte[] sealed = Arrays.copyOf(salt, plain.length + OVERHEAD_BYTES);
+        messageCipher(salt, context).seal(0, plain, plain.length, sealed, SALT_BYTES);
+        return sealed;
+    }
+
+    /** Returns null unless exactly these bytes were sealed with this key and context. */
+    public byte @Nullable [] open(String context, byte[] sealed) {
+        if (!encrypts()) {
+            return sealed;
+        }
+        if (sealed.length < OVERHEAD_BYTES) {
+            return null;
+        }
+        byte[] plain = new byte[sealed.length - OVERHEAD_BYTES];
+        AesGcm cipher = messageCipher(Arrays.copyOf(sealed, SALT_BYTES), context);
+        return cipher.open(0, sealed, SALT_BYTES, sealed.length - SALT_BYTES, plain) ? plain : null;
+    }
+
+    /** Returns a file name that hides the name, and is the same at each call: its salt is an HMAC of the name. */
+    public String sealName(String name) {
+        byte[] salt = Arrays.copyOf(derive(FOR_NAME_SALT, new byte[0], name), SALT_BYTES);
+        return toText(seal(salt, NAME_CONTEXT, name.getBytes(UTF_8)));
+    }
+
+    /** Returns null for a file name that {@link #sealName} has not made. */
+    public @Nullable String openName(String sealed) {
+        return openText(NAME_CONTEXT, sealed);
+    }
+
+    static String toText(byte[] sealed) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(sealed);
+    }
+
+    @Nullable
+    String openText(String context, String text) {
+        byte[] sealed;
+        try {
+            sealed = Base64.getUrlDecoder().decode(text);
+        } catch (IllegalArgumentException notBase64) {
+            return null;
+        }
+        // The decoder ignores the spare bits of the last character.
+        byte[] plain = toText(sealed).equals(text) ? open(context, sealed) : null;
+        return plain == null ? null : new String(plain, UTF_8);
+    }
+
+    /** Replaces a small file durably. Only its owner can read it, and it opens only under this name. */
+    public void writeFile(Path file, byte[] content) throws IOException {
+        DurableFile.write(file, seal(contextOf(file), content), true);
+    }
+
+    /** @throws BrokenSealException if the file has changed since {@link #writeFile} */
+    public byte[] readFile(Path file) throws IOException {
+        byte[] content = open(contextOf(file), Files.readAllBytes(file));
+        if (content == null) {
+            throw new BrokenSealException("the file " + file);
+        }
+        return content;
+    }
+
+    private static String contextOf(Path file) {
+        return "file " + file.getFileName();
+    }
+
+    /** The stream is complete only once it is closed. No two streams under one key may have the same name. */
+    public OutputStream sealing(String name, OutputStream out) {
+        return encrypts() ? new SealedStream.Output(this, name, out) : out;
+    }
+
+    /** Its reads return only authentic bytes, and throw {@link BrokenSealException} at damage or a premature end. */
+    public InputStream opening(String name, InputStream in) {
+        return encrypts() ? new SealedStream.Input(this, name, in) : in;
+    }
+
+    public StoreCipher forStore() {
+        if (!encrypts()) {
+            return StoreCipher.NONE;
+        }
+        return new StoreCipher() {
+            @Override
+            public byte[] newSalt() {
+                return EncryptionKey.randomBytes(SALT_BYTES);
+            }
+
+            @Override
+            public FileCipher forFile(String name, byte[] salt) {
+                return AesGcm.forBlocks(derive(FOR_STORE_FILE, salt, name));
+            }
+        };
+    }
+}

@@ -1,0 +1,160 @@
+package io.ibid.peer.runtime.folder;
+
+import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.EncryptionKey;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Encrypts or decrypts a closed folder, or rotates its key. A rotation replaces the {@link DataKeyFile}; everything else copies the folder's
+ * content in a {@link FolderUpdate}. Both are atomic, and every operation can be repeated with the same arguments after a crash.
+ */
+public final class KeyChange {
+    public enum Outcome {
+        UNCHANGED,
+        ENCRYPTED,
+        ROTATED,
+        REENCRYPTED,
+        DECRYPTED
+    }
+
+    private interface Operation {
+        Outcome run(KeyChange change) throws IOException;
+    }
+
+    private final Path folder;
+    private final DatabaseOptions options;
+
+    private KeyChange(Path folder, DatabaseOptions options) {
+        this.folder = folder;
+        this.options = options;
+    }
+
+    /**
+     * Gives the folder a key, whether or not it has one.
+     *
+     * @param options have the present key, if there is one
+     */
+    public static Outcome encrypt(DatabaseOptions options, EncryptionKey key) {
+        return locked(options, change -> change.encryptOrRotate(key));
+    }
+
+    /** As {@link #encrypt}, but always with a new data key, which the old key and an old copy of the folder do not reveal. */
+    public static Outcome reencrypt(DatabaseOptions options, EncryptionKey key) {
+        return locked(options, change -> {
+            boolean hasKey = DataKeyFile.fits(change.folder, key);
+            change.rewrite(DataKeyFile.open(change.folder, hasKey ? key : options.encryptionKey()), key);
+            return Outcome.REENCRYPTED;
+        });
+    }
+
+    public static Outcome decrypt(DatabaseOptions options) {
+        return locked(options, change -> {
+            boolean isEncrypted = FormatMarker.isEncrypted(change.folder);
+            if (isEncrypted) {
+                change.rewrite(DatabaseDirectory.cipherOf(options), null);
+            }
+            Files.deleteIfExists(change.folder.resolve(DataKeyFile.FILE));
+            return isEncrypted ? Outcome.DECRYPTED : Outcome.UNCHANGED;
+        });
+    }
+
+    private static Outcome locked(DatabaseOptions options, Operation operation) {
+        Path folder =
+                Objects.requireNonNull(options.directory()).toAbsolutePath().normalize();
+        if (!FormatMarker.hasDatabase(folder) || FormatMarker.isDeleting(folder)) {
+            return Outcome.UNCHANGED;
+        }
+        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
+            return operation.run(new KeyChange(folder, options));
+        } catch (IOException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND, "cannot change the encryption of " + folder + ": " + e.getMessage(), e);
+        }
+    }
+
+    private Outcome encryptOrRotate(EncryptionKey key) throws IOException {
+        if (!FormatMarker.isEncrypted(folder)) {
+            rewrite(DataCipher.NONE, key);
+            return Outcome.ENCRYPTED;
+        }
+        if (DataKeyFile.fits(folder, key)) {
+            DurableDirectory.sync(folder); // after a kill, the caller may now discard the old key
+            return Outcome.UNCHANGED;
+        }
+        DataCipher cipher = DatabaseDirectory.cipherOf(options);
+        // A replica that was set aside shares the data key, so the old key must not open it either.
+        for (Path setAside : entries(ReplicaFolder.SET_ASIDE + "*")) {
+            Path replica = setAside.resolve(options.databaseId());
+            if (FormatMarker.isEncrypted(replica)) {
+                DataKeyFile.write(replica.resolve(DataKeyFile.FILE), key, cipher);
+            }
+        }
+        DataKeyFile.write(folder.resolve(DataKeyFile.FILE), key, cipher);
+        return Outcome.ROTATED;
+    }
+
+    private void rewrite(DataCipher from, @Nullable EncryptionKey key) throws IOException {
+        List<Path> copies = entries("{" + Salvage.KEPT_PREFIX + "," + ReplicaFolder.SET_ASIDE + "}*");
+        if (!copies.isEmpty()) {
+            throw new IOException(copies.getFirst() + " holds an earlier copy of the data, which would stay as it is;"
+                    + " delete it or move it away");
+        }
+        entries("{ditto_replication," + Salvage.WORK + "}").forEach(FileTree::delete);
+        DataCipher to = key == null ? DataCipher.NONE : DataCipher.random();
+        try (FolderUpdate update = new FolderUpdate(folder)) {
+            new SideFiles(folder, from).stage(update, to);
+            Conversion.copyStore(
+                    folder,
+                    StoreKind.of(folder).engine(from),
+                    update.stage(DatabaseDirectory.STORE),
+                    StoreKind.SORTED_FILES.engine(to));
+            Path attachments = update.stage(FolderBlobs.FOLDER);
+            FileTree.create(attachments);
+            copyAttachments(FolderBlobs.inDatabase(folder, from), FolderBlobs.in(attachments, to));
+            if (key == null) {
+                update.commit(StoreKind.SORTED_FILES);
+            } else {
+                update.commitEncrypted(key, to);
+            }
+        }
+    }
+
+    /** Partial downloads are not copied; they start again. */
+    private static void copyAttachments(FolderBlobs from, Blobs to) {
+        byte[] chunk = new byte[SealedBlobs.CHUNK_BYTES];
+        for (String name : from.names()) {
+            try (Blobs.Reading source = AttachmentId.parse(name) == null ? null : from.open(name)) {
+                if (source == null) {
+                    continue;
+                }
+                try (Blobs.Writing target = to.append()) {
+                    long length = from.length(name);
+                    for (long at = 0; at < length; at += chunk.length) {
+                        target.write(chunk, 0, source.read(at, chunk, 0, chunk.length));
+                    }
+                    target.finish(name);
+                }
+            }
+        }
+    }
+
+    private List<Path> entries(String glob) throws IOException {
+        List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(folder, glob)) {
+            entries.forEach(found::add);
+        }
+        return found;
+    }
+}

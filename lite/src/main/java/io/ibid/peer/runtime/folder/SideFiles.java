@@ -1,0 +1,139 @@
+package io.ibid.peer.runtime.folder;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.BrokenSealException;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.SealedLines;
+import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.transport.tls.CertificateAuthority;
+import java.io.BufferedOutputStream;
+import java.io.FileOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+
+/** The files of a locked folder besides its store and attachments: keys and hints, which are sealed whole, and logs, which are sealed by line. */
+public record SideFiles(Path folder, DataCipher cipher) {
+    private static final List<String> FOLDERS = List.of("ditto_auth", "ditto_system_info", LogRouter.FOLDER);
+
+    /** The names that Ibid writes. A user's own files in these folders are not sealed. */
+    private static final Pattern SEALED =
+            Pattern.compile("device_key(\\.pub)?|logins|http_api_key|certificate_authority\\.pem"
+                    + "|(neighbours|small_peer_info)\\.json|ibid.*\\.log(\\.gz)?|audit.*\\.jsonl");
+
+    /** What a killed process may have left. */
+    private static final Pattern UNFINISHED = Pattern.compile(".*\\.new|archive\\.gz");
+
+    /** The cipher of one file of a folder. */
+    public static DataCipher cipherOf(Path file, DataCipher ofFolder) {
+        return isSealed(file) ? ofFolder : DataCipher.NONE;
+    }
+
+    private static boolean isSealed(Path file) {
+        return SEALED.matcher(String.valueOf(file.getFileName())).matches();
+    }
+
+    private List<Path> filesIn(String name) throws IOException {
+        if (!Files.isDirectory(folder.resolve(name))) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.walk(folder.resolve(name))) {
+            return files.filter(Files::isRegularFile).sorted().toList();
+        }
+    }
+
+    private boolean isLog(Path file) {
+        return file.startsWith(folder.resolve(LogRouter.FOLDER));
+    }
+
+    /** Stages a copy of each file under another cipher. */
+    void stage(FolderUpdate update, DataCipher to) throws IOException {
+        for (String name : FOLDERS) {
+            Path staged = update.stage(name);
+            for (Path file : filesIn(name)) {
+                Path copy = staged.resolve(folder.resolve(name).relativize(file));
+                FileTree.create(Objects.requireNonNull(copy.getParent()));
+                if (UNFINISHED.matcher(String.valueOf(file.getFileName())).matches()) {
+                    Files.delete(file);
+                } else if (isSealed(file) && isLog(file)) {
+                    copyLog(file, copy, to);
+                } else if (isSealed(file)) {
+                    to.writeFile(copy, cipher.readFile(file));
+                } else if (!FolderResidence.isMark(file)) {
+                    throw new IOException(file + " is not a file of Ibid; move it out of the folder");
+                }
+            }
+        }
+    }
+
+    private void copyLog(Path file, Path copy, DataCipher to) throws IOException {
+        try (OutputStream stored = new BufferedOutputStream(Files.newOutputStream(copy));
+                OutputStream out = SealedLines.isCompressed(file) ? new GZIPOutputStream(stored) : stored) {
+            SealedLines.read(file, cipher, SealedLines.writer(out, to));
+        }
+        try (FileOutputStream written = new FileOutputStream(copy.toFile(), true)) {
+            written.getFD().sync();
+        }
+        DurableDirectory.syncName(copy);
+    }
+
+    /** The files whose seal is broken. */
+    List<Path> damaged() {
+        List<Path> damaged = new ArrayList<>();
+        if (!cipher.encrypts()) {
+            return damaged;
+        }
+        try {
+            for (String name : FOLDERS) {
+                for (Path file : filesIn(name)) {
+                    if (isSealed(file) && !isIntact(file)) {
+                        damaged.add(file);
+                    }
+                }
+            }
+            return damaged;
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot check the files in " + folder + ": " + e, e);
+        }
+    }
+
+    private boolean isIntact(Path file) throws IOException {
+        if (isLog(file)) {
+            return SealedLines.read(file, cipher, line -> {}) == 0;
+        }
+        try {
+            cipher.readFile(file);
+            return true;
+        } catch (BrokenSealException e) {
+            return false;
+        }
+    }
+
+    /** Moves the damaged files to {@code kept}, and leaves the intact lines of a log in place. Only an operator may give up the CA. */
+    void salvage(Path kept, Consumer<String> losses) throws IOException {
+        for (Path file : damaged()) {
+            if (file.endsWith(CertificateAuthority.FILE)) {
+                continue;
+            }
+            Path name = folder.relativize(file);
+            Path moved = kept.resolve(name);
+            FileTree.create(Objects.requireNonNull(moved.getParent()));
+            DurableFile.move(file, moved);
+            if (isLog(file)) {
+                copyLog(moved, file, cipher);
+            }
+            losses.accept("dropped the damaged " + (isLog(file) ? "lines of " : "file ") + name);
+        }
+    }
+}
