@@ -2,6 +2,7 @@ package io.ibid.distribution;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.lang.module.ModuleDescriptor;
@@ -17,10 +18,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
+import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archives that this build has made, on a runtime without a compiler. */
 @Tag("slow")
@@ -81,18 +85,118 @@ class ArchiveTest {
                 .startsWith("error: the command 'bench' needs a checkout");
     }
 
-    @Test
-    void the_class_path_has_the_sdk_and_exactly_its_dependencies() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"peer", "lite"})
+    void the_class_path_has_the_sdk_and_exactly_its_dependencies(String module) throws Exception {
         Path listed = Project.ROOT
-                .resolve("peer")
+                .resolve(module)
                 .resolve(Project.ROOT.resolve("distribution").relativize(ARCHIVES));
-        String expected =
-                Files.readString(listed.resolve("classpath")).strip() + ":ibid-peer-" + Project.VERSION + ".jar";
+        String expected = Files.readString(listed.resolve("classpath")).strip() + ":ibid-" + module + "-"
+                + Project.VERSION + ".jar";
         Path lib = archive.home().toRealPath().resolve("lib");
-        assertThat(archive.ibid(folder, "classpath").output().strip().split(":"))
+        assertThat(classPath(module).split(":"))
                 .containsExactlyInAnyOrderElementsOf(Stream.of(expected.split(":"))
                         .map(jar -> lib.resolve(name(Path.of(jar))).toString())
                         .toList());
+    }
+
+    private String classPath(String module) throws Exception {
+        Command command =
+                module.equals("lite") ? archive.ibid(folder, "classpath", "--lite") : archive.ibid(folder, "classpath");
+        return command.output().strip();
+    }
+
+    @Test
+    void ibid_lite_has_at_most_8_mb_and_no_native_code() throws Exception {
+        long bytes = 0;
+        for (String jar : classPath("lite").split(":")) {
+            bytes += Files.size(Path.of(jar));
+            try (ZipFile zip = new ZipFile(jar)) {
+                assertThat(zip.stream().map(ZipEntry::getName))
+                        .noneMatch(name -> name.matches(".*\\.(so|dll|dylib|jnilib)"));
+            }
+        }
+        assertThat(bytes).isLessThanOrEqualTo(8_000_000);
+    }
+
+    /** The first run has the jars of ibid-peer merged, without their service files. */
+    @Test
+    void an_app_moves_from_ibid_peer_to_ibid_lite_by_the_command_that_its_error_names() throws Exception {
+        compile(Project.writeReadmeProgram(folder.resolve("sources")));
+        Path app = Files.createDirectory(folder.resolve("app"));
+        assertThat(readmeProgram(app, merge(classPath("peer"))).output()).contains("The phone has");
+        List<Path> databases = files(app).stream()
+                .filter(file -> file.endsWith("ditto_store/CURRENT"))
+                .map(file -> app.resolve(file).getParent().getParent())
+                .toList();
+        assertThat(databases).hasSize(2);
+
+        String lite = classPath("lite");
+        List<String> before = modificationTimes(app);
+        assertThat(readmeProgram(app, lite).run().output())
+                .contains(
+                        "depend on io.ibid:ibid-peer",
+                        "ibid convert --data " + databases.getFirst().toRealPath() + " --to sorted-files");
+        assertThat(modificationTimes(app)).isEqualTo(before);
+
+        for (Path database : databases) {
+            archive.ibid(folder, "convert", "--data", database, "--to", "sorted-files")
+                    .output();
+        }
+        assertThat(readmeProgram(app, lite).output()).contains("The phone has");
+    }
+
+    private Command readmeProgram(Path in, String libraries) throws IOException {
+        return new Command(
+                in,
+                archive.runtime().resolve("bin/java"),
+                "-XX:TieredStopAtLevel=1",
+                "-Dport=" + Project.freePort(),
+                "-cp",
+                libraries + ":" + folder.resolve("classes"),
+                "app.TwoPeers");
+    }
+
+    /** Merges Ibid's own jars, and returns the new class path. */
+    private String merge(String classPath) throws IOException {
+        Path merged = folder.resolve("merged.jar");
+        List<String> jars = new ArrayList<>(List.of(merged.toString()));
+        try (ZipOutputStream out = new ZipOutputStream(new BufferedOutputStream(Files.newOutputStream(merged)))) {
+            for (String jar : classPath.split(":")) {
+                if (name(Path.of(jar)).startsWith("ibid-")) {
+                    copyPackages(jar, out);
+                } else {
+                    jars.add(jar);
+                }
+            }
+        }
+        return String.join(":", jars);
+    }
+
+    private static void copyPackages(String jar, ZipOutputStream out) throws IOException {
+        try (ZipFile zip = new ZipFile(jar)) {
+            for (ZipEntry entry : zip.stream().toList()) {
+                if (!entry.isDirectory() && entry.getName().startsWith("io/")) {
+                    out.putNextEntry(new ZipEntry(entry.getName()));
+                    zip.getInputStream(entry).transferTo(out);
+                }
+            }
+        }
+    }
+
+    private static List<String> modificationTimes(Path root) throws IOException {
+        return files(root).stream()
+                .map(file -> file + " " + root.resolve(file).toFile().lastModified())
+                .toList();
+    }
+
+    @Test
+    void the_readmes_program_runs_on_the_module_path_of_ibid_lite() throws Exception {
+        List<Path> sources = Project.writeReadmeProgram(folder.resolve("sources"));
+        Files.writeString(sources.getLast(), Files.readString(sources.getLast()).replace("ibid.peer", "ibid.lite"));
+        compile(sources);
+        String modulePath = classPath("lite") + ":" + folder.resolve("classes");
+        Project.assertReadmeProgramRuns(folder, archive.runtime(), "-p", modulePath, "-m", "app/app.TwoPeers");
     }
 
     @Test
@@ -182,7 +286,7 @@ class ArchiveTest {
     @Test
     void the_modules_export_only_the_api() throws IOException {
         ModuleFinder modules = ModuleFinder.of(libraries().toArray(Path[]::new));
-        List<ModuleDescriptor> ours = Stream.of("ibid.core", "ibid.peer", "ibid.server")
+        List<ModuleDescriptor> ours = Stream.of("ibid.core", "ibid.lite", "ibid.peer", "ibid.server")
                 .map(name -> modules.find(name).orElseThrow().descriptor())
                 .toList();
         assertThat(ours).noneMatch(ModuleDescriptor::isAutomatic);
@@ -206,6 +310,7 @@ class ArchiveTest {
                 modulePath,
                 "-m",
                 "app/app.TwoPeers");
+        assertThat(files(folder)).as("RocksDB's files").anyMatch(file -> file.endsWith("ditto_store/CURRENT"));
     }
 
     /** Each library is loaded only by the feature that needs it, so a missing {@code requires} shows only when that feature runs. */

@@ -73,7 +73,7 @@ class FreshCloneTest {
 
     @Test
     void the_libraries_have_sources_and_javadoc() throws IOException {
-        for (String artifact : List.of("ibid-core", "ibid-peer", "ibid-server")) {
+        for (String artifact : List.of("ibid-core", "ibid-lite", "ibid-peer", "ibid-server")) {
             assertThat(entries(artifact, "sources")).anyMatch(name -> name.endsWith(".java"));
             assertThat(entries(artifact, "javadoc")).contains("index.html");
         }
@@ -102,6 +102,15 @@ class FreshCloneTest {
     @Test
     void a_new_project_runs_the_readmes_program() throws Exception {
         assertProjectRuns(printedDependency);
+    }
+
+    @Test
+    void a_kotlin_project_can_do_without_native_code() throws Exception {
+        String lines = "repositories { mavenLocal(); mavenCentral() }\n"
+                + Project.codeBlock(Project.ROOT.resolve("docs/guide/kotlin.md"), "exclude(module");
+        assertThat(runWithGradle(Programs.require("gradle"), lines))
+                .contains("ibid-kotlin-", "ibid-lite-")
+                .doesNotContain("rocksdb");
     }
 
     @Test

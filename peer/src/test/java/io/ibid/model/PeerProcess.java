@@ -1,5 +1,6 @@
 package io.ibid.model;
 
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.testkit.Wait;
 import java.io.File;
 import java.io.IOException;
@@ -28,11 +29,13 @@ final class PeerProcess implements AutoCloseable {
     private final Path folder;
     private final Path log;
     private final int heapMib;
+    private final String store;
     private Process process;
     private ObjectOutputStream requests;
     private ObjectInputStream answers;
 
-    PeerProcess(String name, Path parent, int heapMib) {
+    PeerProcess(String name, Path parent, int heapMib, StoreKind store) {
+        this.store = System.getProperty(StoreKind.PROPERTY, store.toString());
         this.name = name;
         this.folder = parent.resolve(name);
         this.log = parent.resolve(name + ".log");
@@ -44,6 +47,7 @@ final class PeerProcess implements AutoCloseable {
                 .arguments("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+DisplayVMOutputToStderr")
                 .arguments("-XX:+HeapDumpOnOutOfMemoryError", "-XX:HeapDumpPath=" + folder + ".hprof")
                 .arguments("-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile"))
+                .with(StoreKind.VARIABLE, store)
                 .arguments("-cp", classPath(), App.class.getName());
         try {
             process = command.errorsTo(ProcessBuilder.Redirect.appendTo(log.toFile()))

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>{@code -Dibid.model.seeds=7} or {@code =100..199} chooses the seeds.
  *   <li>{@code -Dibid.model.jars=CLASSPATH} runs the peers on the jars of another version.
  *   <li>{@code -Dibid.model.heap=MIB} gives all peers this heap.
+ *   <li>{@code -Dibid.store=sorted-files} or {@code =rocksdb} gives all peers this store.
  * </ul>
  */
 @Tag("slow")

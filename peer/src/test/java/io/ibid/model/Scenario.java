@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.peer.runtime.folder.StoreKind;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
@@ -19,7 +21,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * One run of two peers against the model. The seed decides the thresholds, the heaps, the documents and the steps. It does not decide
+ * One run of two peers against the model. The seed decides the thresholds, the heaps, which peer has which store, the documents and the steps. It does not decide
  * how threads and processes interleave, so a failure that depends on timing may need several attempts.
  */
 final class Scenario implements AutoCloseable {
@@ -43,8 +45,10 @@ final class Scenario implements AutoCloseable {
         this.seed = seed;
         hasTinyThresholds = seed % 2 != 0;
         random = new SplittableRandom(seed);
-        ann = new PeerProcess("ann", folder, 64);
-        bob = new PeerProcess("bob", folder, pick(List.of(64, 96, 512)));
+        List<StoreKind> stores = Arrays.asList(StoreKind.SORTED_FILES, StoreKind.ROCKSDB);
+        Collections.rotate(stores, (int) (seed / 4));
+        ann = new PeerProcess("ann", folder, 64, stores.getFirst());
+        bob = new PeerProcess("bob", folder, pick(List.of(64, 96, 512)), stores.getLast());
         peers = List.of(ann, bob);
         int divisor = seed % 4 == 1 ? 100 : 1;
         synced = List.of(

@@ -1,7 +1,7 @@
 package io.ibid.acceptance.commands;
 
 import io.ibid.peer.engine.Profile;
-import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.simulation.contract.StorageContract;
 import java.nio.file.Path;
 import java.util.stream.Stream;
@@ -9,10 +9,18 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The storage of production does what the simulator relies on. Peers and the simulation know nothing of each other, and are built and tested at the same time. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(StoreKind.class)
 class StorageContractTest {
+    @Parameter
+    private StoreKind kind;
+
     @TempDir
     private Path folder;
 
@@ -31,7 +39,7 @@ class StorageContractTest {
                 .map(check -> DynamicTest.dynamicTest(check.sentence(), () -> {
                     Path directory =
                             folder.resolve(profile + " " + check.sentence().hashCode());
-                    check.run(() -> new RocksStorage(directory, profile));
+                    check.run(() -> kind.engine().open(directory, profile));
                 }));
     }
 }

@@ -5,20 +5,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.testkit.Wait;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Files that a disk, or somebody, has changed: what is damaged is named, and what is not damaged is served. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(StoreKind.class)
 class DamageTest {
     private static final int DOCUMENTS = 40;
     private static final String NEEDLE = "needle-in-the-haystack";
+
+    @Parameter
+    private StoreKind kind;
 
     @TempDir
     private Path folder;
@@ -28,7 +38,8 @@ class DamageTest {
     void a_flipped_bit_in_a_table_file_is_named_by_check_and_by_whoever_reads_it_and_the_rest_is_served()
             throws Exception {
         Path data = folder.resolve("data");
-        try (OpenDatabase database = OpenDatabase.open(DatabaseOptions.server(data.resolve("demo"), "demo"))) {
+        try (OpenDatabase database =
+                OpenDatabase.open(kind.chosenIn(DatabaseOptions.server(data.resolve("demo"), "demo")))) {
             fill(database, "damaged");
             fill(database, "things");
         }
@@ -142,7 +153,8 @@ class DamageTest {
     @Test
     void a_folder_of_an_unknown_format_is_refused_by_every_command_and_left_as_it_is() throws Exception {
         Path data = folder.resolve("data");
-        OpenDatabase.open(DatabaseOptions.server(data.resolve("demo"), "demo")).close();
+        OpenDatabase.open(kind.chosenIn(DatabaseOptions.server(data.resolve("demo"), "demo")))
+                .close();
         Path marker = data.resolve("demo/ibid_format");
         Files.writeString(marker, "ibid directory 99\ndemo\n");
         for (String[] command : new String[][] {
@@ -186,6 +198,7 @@ class DamageTest {
         return Child.start(
                 "server",
                 folder,
+                Map.of(StoreKind.VARIABLE, kind.toString()),
                 "serve",
                 "--data",
                 data.toString(),

@@ -3,6 +3,9 @@ package io.ibid.acceptance.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.processes.Chain.Role;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.StoreKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +46,21 @@ class KillTest {
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void kill_9_of_any_role_loses_no_acknowledged_write_shows_no_half_transaction_and_all_agree_again(
             TestReporter reporter) throws Exception {
+        killInRounds(reporter);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    void the_same_holds_on_sorted_files(TestReporter reporter) throws Exception {
+        for (Role role : Role.values()) {
+            DatabaseOptions options = DatabaseOptions.peer(folder.resolve(role + "/demo"), "demo");
+            DatabaseDirectory.lock(StoreKind.SORTED_FILES.chosenIn(options)).close();
+        }
+        killInRounds(reporter);
+    }
+
+    private void killInRounds(TestReporter reporter) throws Exception {
         List<String> collections =
                 IntStream.range(0, ROUNDS).mapToObj(round -> "round" + round).toList();
         Totals totals = new Totals();

@@ -1,6 +1,7 @@
 package io.ibid.acceptance.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -10,12 +11,16 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
-import io.ibid.peer.rocksdb.RocksStorage;
+import io.ibid.peer.runtime.folder.Conversion;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,17 +29,25 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real file system fills up. Once space is freed, writes and sync resume in the same process, and exactly the acknowledged writes exist. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(StoreKind.class)
 class SmallDiskTest {
     private static final String FAILED = "SELECT * FROM system:sync_diagnosis WHERE cause = 'storage_failed'";
     private static final String IDS = "SELECT _id FROM things";
     private static final int BULK_FILES = 50;
+
+    @Parameter
+    private StoreKind kind;
 
     @TempDir
     private Path folder;
@@ -43,7 +56,7 @@ class SmallDiskTest {
     @Tag("long")
     void a_server_and_a_device_resume() throws Exception {
         try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 16);
-                Team team = new Team(folder, disk)) {
+                Team team = new Team(folder, disk).with(kind)) {
             Child server = team.server("server");
             Child device =
                     team.peer("device", "--connect", server.peerAddress(), "--subscribe", "SELECT * FROM things");
@@ -98,16 +111,16 @@ class SmallDiskTest {
                 .body();
     }
 
-    /** The journal reuses its files, so with a little space left it is RocksDB's flush or compaction that fails. */
+    /** The journal reuses its files, so with a little space left it is a flush or compaction that fails. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     @Tag("long")
-    void the_storage_resumes_after_rocksdb_has_found_the_disk_full(boolean isScratch) throws Exception {
+    void the_storage_resumes_after_a_flush_has_found_the_disk_full(boolean isScratch) throws Exception {
         try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 128)) {
             Path directory = disk.root().resolve("store");
             int written = 0;
             try (Storage storage =
-                    isScratch ? RocksStorage.scratch(directory) : new RocksStorage(directory, Profile.SMALL)) {
+                    isScratch ? kind.engine().scratch(directory) : kind.engine().open(directory, Profile.SMALL)) {
                 while (written < 150) {
                     put(storage, written++);
                 }
@@ -128,7 +141,7 @@ class SmallDiskTest {
                 assertHoldsUpTo(storage, written);
             }
             if (!isScratch) {
-                try (Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+                try (Storage storage = kind.engine().open(directory, Profile.SMALL)) {
                     assertHoldsUpTo(storage, written);
                 }
             }
@@ -143,7 +156,7 @@ class SmallDiskTest {
         try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 64)) {
             Path directory = disk.root().resolve("store");
             int written = 0;
-            try (Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+            try (Storage storage = kind.engine().open(directory, Profile.SMALL)) {
                 put(storage, 0);
                 try (BulkWrite bulk = storage.startBulkWrite(Long.MAX_VALUE)) {
                     add(bulk, 1, filesBefore);
@@ -164,8 +177,38 @@ class SmallDiskTest {
                 Wait.until(() -> tryToPutInBulk(storage, next));
                 put(storage, ++written);
             }
-            try (Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+            try (Storage storage = kind.engine().open(directory, Profile.SMALL)) {
                 assertHoldsUpTo(storage, written);
+            }
+        }
+    }
+
+    @Test
+    void a_conversion_without_enough_space_leaves_the_old_store_and_no_part_of_the_new() throws Exception {
+        try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 64)) {
+            Path database = disk.root().resolve("t");
+            StoreKind other = kind == StoreKind.ROCKSDB ? StoreKind.SORTED_FILES : StoreKind.ROCKSDB;
+            // The lock resolves links, and so looks for the folder outside the disk's namespace.
+            Files.createDirectories(disk.mountPoint().resolve("t"));
+            DatabaseOptions options = kind.chosenIn(DatabaseOptions.peer(database, "t"));
+            DatabaseDirectory.lock(options).close();
+            try (Storage storage = open(options)) {
+                for (int number = 0; number <= 30; number++) {
+                    put(storage, number);
+                }
+            }
+            for (long freeBytes : new long[] {0, 40_000, 1_000_000, 2_900_000}) {
+                disk.fill(freeBytes);
+                assertThatThrownBy(() -> Conversion.run(options, other))
+                        .isInstanceOf(IbidException.class)
+                        .hasMessageFindingMatch("the disk is full|No space left");
+                assertThat(StoreKind.of(database)).isEqualTo(kind);
+                assertThat(database.resolve("ibid_staged")).doesNotExist();
+                disk.free();
+            }
+            assertThat(Conversion.run(options, other)).isEqualTo(kind);
+            try (Storage storage = open(options)) {
+                assertHoldsUpTo(storage, 30);
             }
         }
     }
@@ -193,6 +236,11 @@ class SmallDiskTest {
             batch.put(key(number), new byte[100_000]);
             bulk.add(batch);
         }
+    }
+
+    private static Storage open(DatabaseOptions options) {
+        return DatabaseDirectory.engine(options)
+                .open(options.directory().resolve(DatabaseDirectory.STORE), Profile.SMALL);
     }
 
     private static String tryToPut(Storage storage, int number) {

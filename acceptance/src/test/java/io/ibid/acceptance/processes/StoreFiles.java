@@ -12,14 +12,14 @@ import java.util.stream.Stream;
 final class StoreFiles {
     private StoreFiles() {}
 
-    /** The SST files of the database {@code demo} in a data folder. */
+    /** The table files of the database {@code demo} in a data folder. */
     static List<Path> tables(Path data) throws IOException {
-        return files(data, ".sst");
+        return files(data, "sst|table");
     }
 
     /** Its write-ahead logs that are not empty. */
     static List<Path> logs(Path data) throws IOException {
-        return files(data, ".wal");
+        return files(data, "wal");
     }
 
     /** The sorted files of a bulk write that is not committed yet. */
@@ -39,7 +39,7 @@ final class StoreFiles {
 
     private static List<Path> files(Path data, String ending) throws IOException {
         try (Stream<Path> files = Files.list(data.resolve("demo/ditto_store"))) {
-            return files.filter(file -> file.toString().endsWith(ending))
+            return files.filter(file -> file.toString().matches(".*\\.(" + ending + ")"))
                     .filter(file -> file.toFile().length() > 0)
                     .sorted()
                     .toList();

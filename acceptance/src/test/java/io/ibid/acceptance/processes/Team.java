@@ -2,6 +2,7 @@ package io.ibid.acceptance.processes;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -32,9 +33,15 @@ final class Team implements AutoCloseable {
     }
 
     private Team(Path folder, Path disk, List<String> launcher) {
-        this.launcher = launcher;
+        this.launcher = new ArrayList<>(launcher);
         this.folder = folder;
         this.disk = disk;
+    }
+
+    /** Gives this store to the members that start for the first time from now on. */
+    Team with(StoreKind store) {
+        launcher.addAll(List.of("env", StoreKind.VARIABLE + "=" + store));
+        return this;
     }
 
     /** Starts a server, or starts it again in its folder. */

@@ -10,6 +10,7 @@ import io.ibid.acceptance.processes.Child;
 import io.ibid.cli.Main;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -83,6 +84,23 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @FieldSource("RELEASES")
+    void a_servers_folder_is_whole_after_a_conversion_a_backup_and_a_restore(String release) throws Exception {
+        unpack(release, "single");
+        ibid("convert", "--data", fixture.resolve("data"), "--to", "sorted-files");
+        assertIntact("data");
+        ibid("backup", "--data", fixture.resolve("data"), fixture.resolve("sorted.backup"));
+        ibid("restore", fixture.resolve("sorted.backup"), "--data", fixture.resolve("restored"));
+        ibid("convert", "--data", fixture.resolve("restored"), "--database", "shop", "--to", "rocksdb");
+        assertThat(StoreKind.of(fixture.resolve("data/shop"))).isEqualTo(StoreKind.SORTED_FILES);
+        assertThat(StoreKind.of(fixture.resolve("restored/demo"))).isEqualTo(StoreKind.SORTED_FILES);
+        assertThat(StoreKind.of(fixture.resolve("restored/shop"))).isEqualTo(StoreKind.ROCKSDB);
+        try (Child server = serve("restored")) {
+            assertWhole(server);
+        }
+    }
+
+    @ParameterizedTest
+    @FieldSource("RELEASES")
     void a_backup_is_restored_whole(String release) throws Exception {
         unpack(release, "single");
         ibid("restore", fixture.resolve("all.backup"), "--data", fixture.resolve("restored"));
@@ -125,6 +143,11 @@ class ReleasedDataTest {
             }
             assertIntact(data);
         }
+        ibid("convert", "--data", fixture.resolve("data"), "--to", "sorted-files");
+        try (Child server = serve("data", cluster)) {
+            assertWhole(server);
+        }
+        assertIntact("data");
     }
 
     private void assertIntact(String data) {

@@ -19,8 +19,10 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.folder.Conversion;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,6 +53,21 @@ class StoredFoldersTest {
     @ValueSource(strings = {"0.1.0-closed", "0.1.0-killed", "wal-killed", "0.2.0-closed", "0.2.0-killed"})
     void a_device_and_its_server_open_whole_and_sync_what_they_wrote_while_apart(String name) throws IOException {
         unzip(name);
+        assertWholeAndSyncing();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.1.0-killed", "wal-killed", "0.2.0-killed"})
+    void the_same_holds_after_a_conversion(String name) throws IOException {
+        unzip(name);
+        for (Path each : List.of(folder.resolve(DEVICE), folder.resolve(SERVER))) {
+            StoreKind other = StoreKind.of(each) == StoreKind.ROCKSDB ? StoreKind.SORTED_FILES : StoreKind.ROCKSDB;
+            Conversion.run(DatabaseOptions.peer(each, DATABASE), other);
+        }
+        assertWholeAndSyncing();
+    }
+
+    private void assertWholeAndSyncing() throws IOException {
         DatabaseOptions serverOptions = DatabaseOptions.server(folder.resolve(SERVER), DATABASE);
         try (OpenDatabase server = OpenDatabase.open(serverOptions);
                 OpenDatabase device = OpenDatabase.open(deviceOptions())) {

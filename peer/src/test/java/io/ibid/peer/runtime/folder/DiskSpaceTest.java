@@ -13,9 +13,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Disk space comes back without further writes. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(StoreKind.class)
 class DiskSpaceTest {
     private static final int DOCUMENTS = 300;
     private static final int BODY_BYTES = 20_000;
@@ -26,11 +31,14 @@ class DiskSpaceTest {
             .with(DiskThreshold.RECLAIM_MIN_BYTES, 256 << 10)
             .with(DiskThreshold.RECLAIM_DELAY_MS, 100);
 
+    @Parameter
+    private StoreKind kind;
+
     @TempDir
     private Path folder;
 
     private OpenDatabase open() {
-        return OpenDatabase.open(DatabaseOptions.peer(folder, "t"));
+        return OpenDatabase.open(kind.chosenIn(DatabaseOptions.peer(folder, "t")));
     }
 
     @Test
@@ -80,7 +88,7 @@ class DiskSpaceTest {
         Path scratch = Files.createDirectories(folder.resolve("scratch"));
         Files.write(scratch.resolve("000007.sst"), new byte[100]);
         try (Tuning.Scope scope = SOON.install();
-                Storage storage = new ScratchStorage(scratch, StoreKind.ROCKSDB.engine())) {
+                Storage storage = new ScratchStorage(scratch, kind.engine())) {
             assertThat(scratch).doesNotExist();
             Batch removals = new Batch();
             for (byte key = 0; key < 100; key++) {
@@ -98,8 +106,9 @@ class DiskSpaceTest {
     @Test
     @Tag("long")
     void of_a_peer_and_of_a_server_at_full_size() throws IOException, InterruptedException {
-        try (OpenDatabase peer = OpenDatabase.open(DatabaseOptions.peer(folder.resolve("peer"), "t"));
-                OpenDatabase server = OpenDatabase.open(DatabaseOptions.server(folder.resolve("server"), "t"))) {
+        try (OpenDatabase peer = OpenDatabase.open(kind.chosenIn(DatabaseOptions.peer(folder.resolve("peer"), "t")));
+                OpenDatabase server =
+                        OpenDatabase.open(kind.chosenIn(DatabaseOptions.server(folder.resolve("server"), "t")))) {
             Folders.fill(peer, "c", 6_000, BODY_BYTES);
             Folders.fill(server, "c", 6_000, BODY_BYTES);
             assertThat(Folders.bytes(folder)).isGreaterThan(240_000_000);

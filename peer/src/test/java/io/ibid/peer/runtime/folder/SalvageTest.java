@@ -13,7 +13,6 @@ import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
-import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
@@ -33,12 +32,20 @@ import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each kind of damage is reported, and a salvage leaves a whole store with all that was readable. */
 @Tag("slow")
+@ParameterizedClass
+@EnumSource(StoreKind.class)
 class SalvageTest {
     private static final String ID = "demo";
     private static final String ALL = "SELECT _id, n FROM c ORDER BY _id";
+
+    @Parameter
+    private StoreKind kind;
 
     @TempDir
     private Path temporary;
@@ -51,8 +58,8 @@ class SalvageTest {
         return folder().resolve("ditto_store");
     }
 
-    private static OpenDatabase open(Path folder) {
-        return OpenDatabase.open(DatabaseOptions.peer(folder, ID));
+    private OpenDatabase open(Path folder) {
+        return OpenDatabase.open(kind.chosenIn(DatabaseOptions.peer(folder, ID)));
     }
 
     private List<String> rows(String query) {
@@ -188,15 +195,19 @@ class SalvageTest {
         Wait.untilAsserted(() -> assertThat(Folders.run(database, ALL)).isEqualTo(expected));
     }
 
-    // ---- SST files
+    // ---- tables
 
-    /** 300 documents of 1 kB with an index, in one SST file, which is returned. */
+    private List<Path> tables() throws IOException {
+        return files(store(), kind == StoreKind.ROCKSDB ? ".sst" : ".table");
+    }
+
+    /** 300 documents of 1 kB with an index, in one table, which is returned. */
     private Path closedWithOneTable() throws IOException {
         try (OpenDatabase database = open(folder())) {
             Folders.run(database, "CREATE INDEX by_n ON c (n)");
             Folders.fill(database, "c", 300, 1_000);
         }
-        return files(store(), ".sst").getFirst();
+        return tables().getFirst();
     }
 
     @Test
@@ -231,13 +242,15 @@ class SalvageTest {
         assertThat(outcome.losses().getLast()).contains("rescued-1.jsonl");
     }
 
-    /** Two SST files, of which the second one updates, deletes and evicts. Returns the rows at the end. */
+    /** Two tables, of which the second one updates, deletes and evicts. Returns the rows at the end. */
     private List<String> closedWithTwoTables() throws Exception {
         closedWithOneTable();
-        rows("INSERT INTO other DOCUMENTS ({'_id': 1})");
+        if (kind == StoreKind.ROCKSDB) { // it merges two new files at once; a third one stays beside the result
+            rows("INSERT INTO other DOCUMENTS ({'_id': 1})");
+        }
         try (OpenDatabase database = open(folder())) {
-            // Two new files are merged at once; a third one stays beside the result.
-            Wait.until(() -> files(store(), ".sst").size() <= 1);
+            Wait.until(() -> tables().size() <= 1);
+            Folders.run(database, "INSERT INTO other DOCUMENTS ({'_id': 1}) ON ID CONFLICT DO NOTHING");
             Folders.run(database, "UPDATE c SET n = -1 WHERE _id < 10");
             Folders.run(database, "DELETE FROM c WHERE _id = 20");
             Folders.run(database, "EVICT FROM c WHERE _id = 30");
@@ -248,9 +261,11 @@ class SalvageTest {
     @Test
     void without_the_manifest_the_newest_versions_are_found() throws Exception {
         List<String> expected = closedWithTwoTables();
-        Path manifest = files(store(), "MANIFEST").getLast();
-        cut(manifest, 30);
-        assertCorrupt(manifest);
+        List<Path> manifests = files(store(), kind == StoreKind.ROCKSDB ? "MANIFEST" : "manifest");
+        for (Path manifest : manifests) {
+            cut(manifest, 30);
+        }
+        assertCorrupt(manifests.getLast());
         assertThat(salvage().documents()).isEqualTo(299);
         assertThat(rows(ALL)).isEqualTo(expected);
     }
@@ -258,19 +273,19 @@ class SalvageTest {
     @Test
     void a_lost_file_hides_nothing_of_the_others() throws Exception {
         closedWithTwoTables();
-        List<Path> tables = files(store(), ".sst");
+        List<Path> tables = tables();
         assertThat(tables).hasSize(2);
         Files.delete(tables.getLast());
         assertCorrupt(tables.getLast());
         assertThat(salvage().losses().getFirst())
-                .contains("dropped the file " + tables.getLast().getFileName());
+                .contains("the file " + tables.getLast().getFileName());
         assertThat(rows("SELECT _id FROM c WHERE n >= 0")).hasSize(300);
     }
 
     // ---- entries
 
     private void plant(Consumer<Batch> fault) {
-        try (Storage storage = new RocksStorage(store(), Profile.SMALL)) {
+        try (Storage storage = kind.engine().open(store(), Profile.SMALL)) {
             Batch batch = new Batch();
             fault.accept(batch);
             storage.write(batch);
