@@ -78,6 +78,15 @@ public final class MemoryAccount {
         return bytes == CLOSED ? 0 : bytes;
     }
 
+    /** The listener runs when any store overdraws the share of all stores, so that an idle one can shrink. It must not block. */
+    public void addOverdraftListener(Runnable listener) {
+        budget.overdraftListeners.add(listener);
+    }
+
+    public void removeOverdraftListener(Runnable listener) {
+        budget.overdraftListeners.remove(listener);
+    }
+
     void close() {
         budget.accountChanged(use, usedBytes.getAndSet(CLOSED), 0);
     }

@@ -1,5 +1,7 @@
 package io.ibid.core.memory;
 
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -9,6 +11,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * The rest is left to the application, to short-lived copies and to the garbage collector. Any thread.
  */
 public final class MemoryBudget {
+    /** A growing store looks for an overdraft once in so many bytes. */
+    private static final int OVERDRAFT_CHECK_BYTES = 64 << 10;
+
     private final long heapBytes;
     private final AtomicLongArray usedBytes = new AtomicLongArray(MemoryUse.values().length);
     private final AtomicLong totalBytes = new AtomicLong();
@@ -16,6 +21,8 @@ public final class MemoryBudget {
 
     /** The accounts of {@link MemoryUse#STORE} that hold memory. */
     private final AtomicInteger stores = new AtomicInteger();
+
+    final List<Runnable> overdraftListeners = new CopyOnWriteArrayList<>();
 
     /** @param heapBytes the largest size of the heap; tests pass a tiny one */
     public MemoryBudget(long heapBytes) {
@@ -65,5 +72,10 @@ public final class MemoryBudget {
         long bytes = after - before;
         usedBytes.addAndGet(use.ordinal(), bytes);
         totalBytes.addAndGet(bytes);
+        if (use == MemoryUse.STORE
+                && after / OVERDRAFT_CHECK_BYTES > before / OVERDRAFT_CHECK_BYTES
+                && freeBytes(use) < 0) {
+            overdraftListeners.forEach(Runnable::run);
+        }
     }
 }

@@ -107,6 +107,11 @@ final class BlockCache {
             return;
         }
         (isData ? data : metadata).add(new Entry(slots, slot, bytes));
+        trim();
+    }
+
+    /** Evicts what the budget no longer allows. */
+    synchronized void trim() {
         long limit = options.cacheLimit();
         isFull = data.bytes + metadata.bytes > limit - limit / 16;
         while (data.bytes + metadata.bytes > limit) {

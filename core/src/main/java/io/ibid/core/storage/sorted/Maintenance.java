@@ -1,5 +1,6 @@
 package io.ibid.core.storage.sorted;
 
+import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.TableThreshold;
 import java.io.IOException;
@@ -20,6 +21,9 @@ final class Maintenance {
     private final Job merge;
     private final Job review;
     private final Job endPause;
+    private final Job shrink;
+    private final MemoryAccount memory;
+    private final Runnable overdraftListener = this::onOverdraft;
     private final AtomicLong bytesSinceReview = new AtomicLong();
     private final AtomicBoolean isEraseRequested = new AtomicBoolean();
 
@@ -33,7 +37,9 @@ final class Maintenance {
     private long erasureSteps;
 
     Maintenance(
-            SortedStorage storage, Head head, Catalog catalog, Flusher flusher, Merges merges, Background background) {
+            SortedStorage storage, Head head, Catalog catalog, Flusher flusher, Merges merges, StoreOptions options) {
+        Background background = options.background();
+        memory = options.memory();
         this.storage = storage;
         this.head = head;
         this.catalog = catalog;
@@ -46,6 +52,7 @@ final class Maintenance {
                 }));
         merge = new Job(background, () -> attemptAlone(this::merge));
         review = new Job(background, () -> attemptAlone(this::review));
+        shrink = new Job(background, () -> attemptAlone(storage::shrink));
         endPause = new Job(
                 background,
                 () -> attemptAlone(() -> {
@@ -54,7 +61,14 @@ final class Maintenance {
                 }));
     }
 
+    private void onOverdraft() {
+        if (memory.usedBytes() > memory.allowanceBytes()) {
+            shrink.schedule(0);
+        }
+    }
+
     void start() {
+        memory.addOverdraftListener(overdraftListener);
         isEraseRequested.set(catalog.manifest().isErasing());
         scheduleMerge();
         scheduleReview();
@@ -173,7 +187,8 @@ final class Maintenance {
 
     /** Waits for a step in progress. The head is closed, so no other follows. */
     synchronized void stop() {
-        List.of(flush, merge, review, endPause).forEach(Job::cancel);
+        memory.removeOverdraftListener(overdraftListener);
+        List.of(flush, merge, review, endPause, shrink).forEach(Job::cancel);
     }
 
     /** Reclaims and erases for a bounded time, because a short-lived process never reaches a review. */

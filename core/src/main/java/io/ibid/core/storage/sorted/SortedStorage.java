@@ -60,7 +60,7 @@ public final class SortedStorage implements Storage {
         catalog = new Catalog(tables, head, options.cipher());
         flusher = new Flusher(tables, head, catalog);
         merges = new Merges(tables, head, catalog, options);
-        maintenance = new Maintenance(this, head, catalog, flusher, merges, options.background());
+        maintenance = new Maintenance(this, head, catalog, flusher, merges, options);
     }
 
     /**
@@ -149,16 +149,20 @@ public final class SortedStorage implements Storage {
             merges.catchUp();
             restartLog(log);
         }
+        freezeIfFull();
+        if (hasFailed && log != null) {
+            log.probe();
+        }
+        hasFailed = false;
+    }
+
+    private void freezeIfFull() throws IOException {
         long limit = options.memtableLimit();
         if (head.view().active().weight() >= limit || position().offset() - memtableOffset >= limit) {
             merges.catchUp();
             freeze();
             maintenance.scheduleFlush();
         }
-        if (hasFailed && log != null) {
-            log.probe();
-        }
-        hasFailed = false;
     }
 
     private LogPosition position() {
@@ -194,6 +198,14 @@ public final class SortedStorage implements Storage {
             } else {
                 restartLog(log);
             }
+        }
+    }
+
+    /** Gives back the memory that the budget no longer allows. */
+    void shrink() throws IOException {
+        tables.cache.trim();
+        synchronized (writer) {
+            freezeIfFull();
         }
     }
 
