@@ -168,6 +168,7 @@ public final class SimulationRun implements Cluster {
             SimulatedPeer peer =
                     new SimulatedPeer(time, network, machine, random.split(), i, isServer, SimulatedPeer.DATABASE);
             peer.release = plan.release(i);
+            peer.powerProfile = plan.isInBackground(i) ? "BACKGROUND" : "FOREGROUND";
             if (plan.schedule() == null) {
                 peer.interceptor = () -> new AntiEntropyFilter(oracle, peer);
             }

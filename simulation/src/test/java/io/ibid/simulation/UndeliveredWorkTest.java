@@ -35,6 +35,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a till has written stays until it is delivered or given up, through refusals, narrower logins and changes of user. */
@@ -183,6 +184,86 @@ class UndeliveredWorkTest {
     }
 
     // ---- refusals
+
+    @Test
+    void a_refused_change_holds_back_no_earlier_commit_of_a_long_backlog() {
+        annIsOffline(Shops.of("a"));
+        IntStream.range(0, 100).forEach(i -> put("a/before" + i, "permitted"));
+        long refused = put("b/1", "forbidden");
+        IntStream.range(0, 100).forEach(i -> put("a/after" + i, "permitted"));
+        put("b/1", "overwritten");
+        sync();
+        assertThat(isSynced(refused - 1)).isTrue();
+        assertThat(isSynced(refused)).isFalse();
+    }
+
+    /** A deletion removes only what its author has seen. So nobody can tell whether the server has this tombstone. */
+    @Test
+    void a_forbidden_draft_that_is_deleted_again_holds_nothing_back_and_removes_nothing() {
+        annIsOffline(READ_ONLY);
+        put("a/2", "draft");
+        lab.write(till, t -> Lab.delete(t, PHOTOS, "a/2"));
+        sync();
+        assertThat(Lab.knows(server, PHOTOS, "a/2")).isFalse();
+        assertAllSynced();
+
+        shops.put(server, "a/2", "another");
+        lab.run(5_000);
+        assertThat(text(till, "a/2")).isEqualTo("another");
+        logIn("ann", Permissions.ALL);
+        assertThat(List.of(server, till)).allMatch(peer -> text(peer, "a/2").equals("another"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+    void a_deletion_outlasts_a_narrower_login_although_the_server_lacks_the_document(
+            boolean mayRead, boolean changesUser) {
+        annIsOffline(Permissions.ALL);
+        put("a/2", "draft");
+        SimulatedPeer neighbour = meetNeighbour();
+        lab.write(till, t -> Lab.delete(t, PHOTOS, "a/2"));
+        lab.unsubscribe(till, ALL_PHOTOS);
+        logIn("ann", mayRead ? READ_ONLY : Shops.of("b"));
+        assertThat(undelivered()).singleElement().asString().startsWith("a/2 deletion");
+        if (changesUser) {
+            logIn("ben", Shops.of("c"));
+        }
+        lab.start(neighbour, List.of(server), ALL_PHOTOS);
+        lab.run(5_000);
+        assertThat(text(server, "a/2")).isEqualTo("draft");
+
+        logIn("ann", Permissions.ALL);
+        assertThat(text(server, "a/2")).isEqualTo("nothing");
+    }
+
+    @Test
+    void a_forbidden_deletion_that_the_server_has_ignored_arrives_with_a_wider_login() {
+        annIsOffline(Permissions.ALL);
+        put("a/2", "draft");
+        SimulatedPeer neighbour = meetNeighbour();
+        lab.unsubscribe(till, ALL_PHOTOS);
+        logInOffline("ann", READ_ONLY);
+        lab.write(till, t -> Lab.delete(t, PHOTOS, "a/2"));
+        sync();
+        lab.start(neighbour, List.of(server), ALL_PHOTOS);
+        lab.run(5_000);
+        assertThat(text(server, "a/2")).isEqualTo("draft");
+
+        logIn("ann", Permissions.ALL);
+        assertThat(text(server, "a/2")).isEqualTo("nothing");
+    }
+
+    /** A neighbour gets the till's version of a/2 while the server is out of reach, and is switched off. */
+    private SimulatedPeer meetNeighbour() {
+        SimulatedPeer neighbour = shops.device(Permissions.ALL, till);
+        database().sync().disconnect(server.address());
+        sync();
+        assertThat(Lab.knows(neighbour, PHOTOS, "a/2")).isTrue();
+        neighbour.die(false);
+        database().sync().stop();
+        database().sync().connect(server.address());
+        return neighbour;
+    }
 
     @Test
     void an_eviction_keeps_a_refused_change_hidden_until_a_login_permits_it() {

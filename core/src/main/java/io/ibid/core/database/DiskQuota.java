@@ -1,14 +1,18 @@
 package io.ibid.core.database;
 
+import io.ibid.core.crdt.Document;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.change.IncomingUnit;
+import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /**
  * Rejects the writes that would take a database beyond its disk quota. A write that adds no data always passes, so a full database can be
@@ -81,15 +85,15 @@ public final class DiskQuota {
     }
 
     /** Lock holder. Reserves what a transaction or a unit adds. */
-    void admit(Change change) {
+    void admit(Change change, Head head) {
         if (limitBytes == UNLIMITED) {
             return;
         }
         if (change instanceof Change.Local local) {
             reserve(growth(local));
         } else if (change instanceof Change.Unit unit && unit.makesCommit()) {
-            if (!tryReserve(unit.unit().stagedBytes()) && addsData(unit)) {
-                throw rejection();
+            if (!tryReserve(unit.unit().stagedBytes())) {
+                reserve(growth(unit, head));
             }
             if (!unit.absent().equals(unit.accepted())) {
                 mayHaveDeadData = true;
@@ -119,19 +123,55 @@ public final class DiskQuota {
         return bytes;
     }
 
-    /** Each device has one report of itself, which must not hold up its deletions. */
-    private static boolean addsData(Change.Unit unit) {
+    /** What a unit adds, less what it deletes. A unit is atomic, so its deletions can arrive only by making space for its other changes. */
+    private static long growth(Change.Unit unit, Head head) {
+        long bytes = 0;
+        boolean deletes = deletes(unit);
         try (IncomingUnit.Deltas deltas = unit.unit().open()) {
             int position = 0;
             for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next(), position++) {
-                if (unit.accepted().get(position)
-                        && !staged.key().collection().equals(DocumentKey.SMALL_PEER_INFO)
-                        && !staged.delta().isTombstone()) {
+                if (unit.accepted().get(position) && !unit.repeated().contains(position)) {
+                    bytes += growth(staged.key(), Stream.of(staged), head);
+                }
+                if (bytes > 0 && !deletes) {
+                    return unit.unit().stagedBytes(); // spares each retry the merging
+                }
+            }
+            for (int[] chain : unit.repeated().chains()) {
+                bytes += growth(
+                        deltas.again(chain[0]).key(),
+                        Arrays.stream(chain).filter(unit.accepted()::get).mapToObj(deltas::again),
+                        head);
+            }
+        }
+        return bytes;
+    }
+
+    private static boolean deletes(Change.Unit unit) {
+        try (IncomingUnit.Deltas deltas = unit.unit().open()) {
+            for (IncomingUnit.Staged staged = deltas.next(); staged != null; staged = deltas.next()) {
+                if (staged.plain() == null && staged.delta().isTombstone()) {
                     return true;
                 }
             }
             return false;
         }
+    }
+
+    /** Each device has one report of itself, which must not hold up its deletions. */
+    private static long growth(DocumentKey key, Stream<IncomingUnit.Staged> changes, Head head) {
+        if (key.collection().equals(DocumentKey.SMALL_PEER_INFO)) {
+            return 0;
+        }
+        Record stored = head.record(key);
+        Document document = stored == null ? new Document() : stored.document();
+        long before = liveBytes(key, document);
+        changes.forEach(change -> document.merge(change.delta(), 1));
+        return liveBytes(key, document) - before;
+    }
+
+    private static long liveBytes(DocumentKey key, Document document) {
+        return document.visible(false) ? Record.of(key, document).sizeBytes() : 0;
     }
 
     private IbidException rejection() {

@@ -179,7 +179,7 @@ public final class WritePath implements Writer {
     private Change admitted(Change change, Write write) {
         if (change instanceof Change.Unit || !(write instanceof BackgroundWrite)) {
             try {
-                quota.admit(change);
+                quota.admit(change, store.head());
             } catch (IbidException e) {
                 store.head().onWriteRejected();
                 throw e;

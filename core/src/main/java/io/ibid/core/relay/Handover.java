@@ -67,6 +67,11 @@ public record Handover(
         return covers(own, key) && (!remoteVerifies || covers(remote, key));
     }
 
+    /** Whether this peer may not write the document. */
+    public boolean isForbidden(DocumentKey key) {
+        return !covers(own, key);
+    }
+
     /** Loop only. For a document that is not {@linkplain #isSentAsUsual sent as usual}. */
     public Offer offer(Published snapshot, Record record) {
         if (covers(own, record.key())) {

@@ -88,11 +88,12 @@ public final class SyncEngine {
         TokenCache tokens = new TokenCache();
         ProgressiveSync progressiveSync =
                 new ProgressiveSync(env.timers(), env.durable(), this::onProgressiveSyncEnded);
-        this.receivers = new ReceiverRegistry(env, config, tokens, progressiveSync);
+        this.receivers = new ReceiverRegistry(env, config, writer, tokens, progressiveSync);
         RoutingFields routing = new RoutingFields();
         try (Published opened = published.get()) {
 
             receivers.load(opened.tokens());
+            receivers.loadSavedTransfers();
             PeerRegistry peers = new PeerRegistry(env, published, opened, writer, tokens, this::onStatusChanged);
             Deliveries deliveries = new Deliveries(config.isServer(), env.clock(), writer, opened, peers.setAside());
             this.host = new SyncHost(

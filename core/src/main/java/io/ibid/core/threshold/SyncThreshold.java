@@ -77,6 +77,8 @@ public enum SyncThreshold implements Threshold {
     INITIAL_CREDIT_BYTES(Range.tunable(64 << 10, 100, 2_000)),
     /** Documents that one HELD request asks about. */
     HELD_CANDIDATES(Range.tunable(10_000, 1, 8)),
+    /** Likewise the first request, unless the last session has delivered everything. Each further one may be twice as long. */
+    FIRST_HELD_CANDIDATES(Range.tunable(256, 1, 4)),
     /** Members of the filter that answers HELD; with more the sender lists its candidates. */
     HELD_FILTER_ITEMS(Range.tunable(64_000, 1, 8)),
 
@@ -125,6 +127,8 @@ public enum SyncThreshold implements Threshold {
     DISPATCH_TESTS(Range.tunable(65_536, 1, 200)),
     /** Entries of the change index that are kept in memory for senders that are up to date. */
     RECENT_CHANGES(Range.tunable(64, 1, 4)),
+    /** Changes whose commits are remembered, at 12 bytes each, for the case that one is refused. Then the older half is dropped. */
+    CHANGE_HISTORY_ENTRIES(Range.tunable(32_768, 2, 16)),
     /** Ids up to which the documents of subscriptions by {@code _id} are looked up, instead of scanning their collection's changes. */
     PINNED_IDS(Range.tunable(16, 0, 1)),
     /** Documents of a collection beyond which a backfill from nothing uses secondary indexes. */
@@ -144,6 +148,8 @@ public enum SyncThreshold implements Threshold {
     /** The entries that a lane holds back to compare them with a run that the receiver has staged. */
     COMPARED_RUN_BYTES(Range.tunable(8 << 20, 500, 8_000)),
 
+    /** Stored repairs that a session loads first. Each further batch is twice as large. */
+    FIRST_REPAIRS(Range.tunable(64, 1, 4)),
     /** Evictions of the remote peer that a sender remembers one by one. */
     REMEMBERED_EVICTIONS(Range.tunable(10_000, 0, 3)),
     /** With more documents that the remote peer has evicted and that wait to be sent again, the sender restarts the session. */
@@ -181,6 +187,10 @@ public enum SyncThreshold implements Threshold {
     REUSABLE_SEGMENTS(Range.tunable(2_048, 4, 64)),
     /** The size of those segments. A session hashes the new ones before it sends RESUME. */
     REUSABLE_BYTES(Range.tunable(256 << 20, 1_000, 64_000)),
+    /** The time from which a device saves what it has staged of an unfinished transfer. */
+    STAGING_SAVE_MS(Range.tunable(2_000, 100, 1_000)),
+    /** The staged bytes beyond which one save leaves the rest to the next. */
+    STAGING_SAVE_BYTES(Range.tunable(4 << 20, 100, 2_000)),
     /** How long an interrupted transfer stays staged for the next session. */
     INTERRUPTED_BACKFILL_MS(Range.tunable(24 * 3_600_000L, 100, 3_000)),
     /** The staged size up to which the batches of a progressive initial sync grow. */

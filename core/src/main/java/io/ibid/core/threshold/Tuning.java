@@ -130,7 +130,8 @@ public final class Tuning {
     }
 
     long valueOf(Threshold threshold) {
-        return values.computeIfAbsent(threshold, this::draw);
+        Long known = values.get(threshold); // unlike computeIfAbsent, never locks
+        return known != null ? known : values.computeIfAbsent(threshold, this::draw);
     }
 
     /** The values that differ from production, of the thresholds that were set or have been read so far. */

@@ -22,10 +22,12 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.store.record.Keys;
 import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.threshold.Ablation;
@@ -80,6 +82,9 @@ public final class SimulatedPeer {
 
     /** The {@code stale_peer_policy} from the next start on. */
     public String stalePeerPolicy = "QUARANTINE";
+
+    /** The {@code power_profile} from the next start on. */
+    public String powerProfile = "FOREGROUND";
 
     /** Whether it is a regional server from its next start on. Its upstream are the peers that it dials. */
     public boolean isRegional;
@@ -292,6 +297,7 @@ public final class SimulatedPeer {
             TreeMap<String, String> parameters = new TreeMap<>();
             parameters.put("DITTO_INITIAL_SYNC", machine.isProgressive() ? "PROGRESSIVE" : "STRICT");
             parameters.put("DITTO_STALE_PEER_POLICY", stalePeerPolicy);
+            parameters.put("DITTO_POWER_PROFILE", powerProfile);
             if (isServer && machine.clockSkewMsMax() == 0) {
                 // Clocks of runs are hours apart, and yet everybody must have everything in the end.
                 parameters.put("DITTO_CLOCK_AHEAD_HOURS_MAX", "1");
@@ -389,11 +395,16 @@ public final class SimulatedPeer {
             return "";
         }
 
-        /** The size of what lies in scratch. */
+        /** The size of what lies in scratch, and of the staged changes that are saved in the store. */
         public int stagedBytes() {
+            return sizeOf(scratch, new byte[0], null)
+                    + sizeOf(disk, Keys.savedSegments(), Keys.savedBlock(Long.MAX_VALUE, 0));
+        }
+
+        private static int sizeOf(Storage storage, byte[] from, byte @Nullable [] to) {
             int bytes = 0;
-            try (Snapshot snapshot = scratch.snapshot();
-                    Cursor cursor = snapshot.scan(new byte[0], null, false)) {
+            try (Snapshot snapshot = storage.snapshot();
+                    Cursor cursor = snapshot.scan(from, to, false)) {
                 while (cursor.next()) {
                     bytes += cursor.key().length + cursor.value().length;
                 }

@@ -135,7 +135,9 @@ public final class ShopOracle {
                 write.content = contentIn(changed.delta().slots(), write.dot());
                 writes.add(write);
                 VersionVector deleted = changed.delta().vv();
-                if (transaction.deleted().contains(write.key) && isUnseen(peer, write.key, deleted)) {
+                if (transaction.deleted().contains(write.key)
+                        && !write.wasPermitted
+                        && isUnseen(peer, write.key, deleted)) {
                     writes.stream()
                             .filter(other -> other.device() == peer
                                     && other.key.equals(write.key)
@@ -292,9 +294,9 @@ public final class ShopOracle {
                 && !guarantees.wasScoped(write.device(), write.key.collection());
     }
 
-    /** A server may refuse in silence the deletion of a document that never left its device, since nothing would remain of either. */
+    /** A server ignores the forbidden deletion of a document that never left its device, since nothing would remain of either. */
     private boolean isDeletedUnseen(Write write) {
-        return write.deleted != null && guarantees.wasRestricted(write.key);
+        return write.deleted != null;
     }
 
     /** Whether no other peer has shown an event of these actors in the document. */

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +57,7 @@ public record RunPlan(
     private static final long OFFERED_PAGE_MS = 500;
 
     private static final long OVERTIME_MS = 15_000;
+    private static final long IDLE_TIMEOUT_MS = 120_000;
 
     /** The time for one HELD request, whose answers wait for the disk. */
     private static final long HELD_REQUEST_MS = 500;
@@ -195,6 +197,21 @@ public record RunPlan(
         return tuning != null && seed % 3 == 0;
     }
 
+    /** In a fifth of the random runs, about half of today's devices have the {@code power_profile} BACKGROUND. */
+    public boolean isInBackground(int peer) {
+        return schedule == null
+                && ablation == Ablation.NONE
+                && !population.servers().get(peer)
+                && release(peer) == Release.CURRENT
+                && new SplittableRandom(seed * 61 + 5).nextInt(5) == 0
+                && new SplittableRandom(seed * 1_013 + peer).nextBoolean();
+    }
+
+    /** How long a dead link may go unnoticed beyond the usual timeout: two minutes if a peer is in the background. */
+    private long idleTimeoutMs() {
+        return IntStream.range(0, peers()).anyMatch(this::isInBackground) ? IDLE_TIMEOUT_MS : 0;
+    }
+
     /** In a quarter of the random runs, about half of the peers pass for an earlier release. */
     public Release release(int peer) {
         if (schedule != null || ablation != Ablation.NONE || new SplittableRandom(seed * 59 + 3).nextInt(4) != 0) {
@@ -214,7 +231,7 @@ public record RunPlan(
     public long calmMs() {
         long restoreMs = restoresFolders() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0;
         long offeredPages = traffic.documents() / SyncThreshold.OFFERED_PAGE_DOCUMENTS.value();
-        return traffic.calmMs() + restoreMs + offeredPages * OFFERED_PAGE_MS;
+        return traffic.calmMs() + restoreMs + idleTimeoutMs() + offeredPages * OFFERED_PAGE_MS;
     }
 
     /** How much longer peers have if they are not quiet then. Each lane asks about every document by HELD, so tiny requests take longer. */

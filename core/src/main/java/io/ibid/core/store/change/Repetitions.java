@@ -25,7 +25,7 @@ public final class Repetitions {
     }
 
     /** Whether the document of this delta has another one. */
-    boolean contains(int position) {
+    public boolean contains(int position) {
         return followed.get(position) || following.get(position);
     }
 

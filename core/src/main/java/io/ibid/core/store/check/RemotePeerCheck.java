@@ -2,6 +2,7 @@ package io.ibid.core.store.check;
 
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
@@ -35,6 +36,13 @@ final class RemotePeerCheck {
             case Keys.ACKNOWLEDGED -> acknowledged(key, in, value);
             case Keys.REPAIR -> repair(key, value);
             case Keys.REFUSAL_REPORT -> Acknowledgement.readRefusalReport(value);
+            case Keys.SAVED_SEGMENT -> SavedSegment.read(key, value);
+            case Keys.SAVED_BLOCK ->
+                check.expect(
+                        image.snapshot().get(Keys.savedSegment(SavedSegment.idOf(key))) != null,
+                        "acknowledgements",
+                        key,
+                        "its segment is missing");
             default -> check.add("acknowledgements", key, "its kind is unknown");
         }
     }

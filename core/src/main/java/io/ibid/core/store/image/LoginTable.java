@@ -18,6 +18,7 @@ public final class LoginTable {
     private static final String PRESENT = "user";
     private static final String TURN = "user since";
 
+    private static final String RIGHTS = "rights since";
     private static final String READ_RULES = "read rules";
 
     private LoginTable() {}
@@ -79,6 +80,15 @@ public final class LoginTable {
 
     public static SidePut presentSince(long commit) {
         return LocalStateTable.put(LOGIN, TURN, Value.of(commit));
+    }
+
+    /** The time of the hybrid clock at which the user or the permissions have last changed; 0 for never. */
+    public static long rightsSinceHlc(Image image) {
+        return LocalStateTable.get(image.snapshot(), LOGIN, RIGHTS) instanceof Value.Int(long hlc) ? hlc : 0;
+    }
+
+    public static SidePut rightsSinceHlc(long hlc) {
+        return LocalStateTable.put(LOGIN, RIGHTS, Value.of(hlc));
     }
 
     /** The user who has logged in last; null before the first login. */

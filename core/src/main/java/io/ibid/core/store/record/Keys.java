@@ -49,6 +49,8 @@ public final class Keys {
     public static final int ACKNOWLEDGED = 0;
     public static final int REPAIR = 1;
     public static final int REFUSAL_REPORT = 2;
+    public static final int SAVED_SEGMENT = 3;
+    public static final int SAVED_BLOCK = 4;
     private static final int PURGE_HORIZON = 0;
     private static final int PURGE_RECORD = 1;
     private static final int PURGED_ID_HASH_BYTES = 12;
@@ -178,6 +180,23 @@ public final class Keys {
                 .u8(ACKNOWLEDGEMENTS)
                 .u8(REPAIR)
                 .bytes(remote.bytes())
+                .toByteArray();
+    }
+
+    public static byte[] savedSegments() {
+        return new byte[] {ACKNOWLEDGEMENTS, SAVED_SEGMENT};
+    }
+
+    public static byte[] savedSegment(long id) {
+        return new ByteWriter(10).bytes(savedSegments()).fixed64(id).toByteArray();
+    }
+
+    public static byte[] savedBlock(long segment, int number) {
+        return new ByteWriter(14)
+                .u8(ACKNOWLEDGEMENTS)
+                .u8(SAVED_BLOCK)
+                .fixed64(segment)
+                .fixed32(number)
                 .toByteArray();
     }
 

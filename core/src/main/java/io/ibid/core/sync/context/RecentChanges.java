@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * finds the next edit here, without opening a scan of the index. Unlike the index, the cache may name a document more than once. Loop only.
  */
 public final class RecentChanges {
+    private final ChangeHistory history = new ChangeHistory();
     private List<ChangeEntry> entries = new ArrayList<>();
 
     // The entries are those of the commits in the range (from, upTo].
@@ -34,7 +35,9 @@ public final class RecentChanges {
         converted.clear();
         if (commit.id() != upTo + 1) {
             restartAfter(commit.id() - 1);
+            history.restartAfter(upTo);
         }
+        history.add(commit);
         List<ChangeEntry> more = commit.isLarge() ? null : entriesOf(commit);
         if (more == null || SyncThreshold.RECENT_CHANGES.isExceededBy(entries.size() + more.size())) {
             restartAfter(commit.id());
@@ -77,15 +80,8 @@ public final class RecentChanges {
                 : PlainFields.of(record, shapes);
     }
 
-    /** The last commit before the document's first change after this commit; the commit itself if the cache does not tell. */
-    public long unchangedUpTo(DocumentKey key, long commit) {
-        return commit < from
-                ? commit
-                : after(commit).stream()
-                        .filter(entry -> entry.key().equals(key))
-                        .mapToLong(entry -> entry.commit() - 1)
-                        .findFirst()
-                        .orElse(commit);
+    public ChangeHistory history() {
+        return history;
     }
 
     /** A view of the entries after the commit, in the order of the index. */

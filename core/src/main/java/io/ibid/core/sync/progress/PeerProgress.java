@@ -2,6 +2,7 @@ package io.ibid.core.sync.progress;
 
 import io.ibid.core.env.Link;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Randomness;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
@@ -64,6 +65,9 @@ public final class PeerProgress {
 
     /** The sessions in a row in which we have begun a reconciliation, and got nothing by it. Not stored. */
     private int interruptedReconciliations;
+
+    /** Null unless a round is due or unfinished. */
+    private @Nullable AntiEntropyRound antiEntropy;
 
     // ---- both directions
 
@@ -129,6 +133,7 @@ public final class PeerProgress {
             acknowledged = 0;
             delivered = 0;
             setSetAside(SetAside.NONE);
+            antiEntropy = null;
         }
         boolean isNewServer = remote.isServer() && !isServer;
         isServer = remote.isServer();
@@ -263,6 +268,20 @@ public final class PeerProgress {
 
     public void setLastReport(long report) {
         lastReport = report;
+    }
+
+    public boolean isAntiEntropyDue() {
+        return antiEntropy != null;
+    }
+
+    /** Returns the unfinished round, or begins one. Every session continues it, until {@link #endAntiEntropy}. */
+    public AntiEntropyRound antiEntropy(Randomness randomness) {
+        antiEntropy = antiEntropy == null ? new AntiEntropyRound(randomness) : antiEntropy;
+        return antiEntropy;
+    }
+
+    public void endAntiEntropy() {
+        antiEntropy = null;
     }
 
     public int interruptedReconciliations() {

@@ -1,6 +1,8 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.sync.progress.AntiEntropyRound;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
@@ -16,7 +18,7 @@ final class AntiEntropy {
     /** The jitter is this fraction of the interval, so that peers that started together do not reconcile together. */
     private static final int INTERVAL_PER_JITTER = 24;
 
-    /** An overdue round lets the session catch up first. */
+    /** An overdue round lets the first session catch up. Later ones may be shorter than that, and start it at once. */
     private static final long DELAY_MS_MIN = 10_000;
 
     private static final long UNSCHEDULED = Long.MAX_VALUE;
@@ -48,6 +50,10 @@ final class AntiEntropy {
         if (Ablation.current() != Ablation.NONE) {
             return;
         }
+        if (context.progress().isAntiEntropyDue()) {
+            scheduleNow();
+            return;
+        }
         long nowMs = context.wallMs();
         long intervalMs = SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.value();
         long jitterMs = intervalMs / INTERVAL_PER_JITTER;
@@ -57,6 +63,9 @@ final class AntiEntropy {
                 - jitterMs
                 + context.env().randomness().below(2 * jitterMs);
         dueMs = context.monotonicMs() + Math.max(Math.min(DELAY_MS_MIN, intervalMs), dueWallMs - nowMs);
+        if (dueWallMs <= nowMs) {
+            context.antiEntropy();
+        }
     }
 
     void scheduleNow() {
@@ -74,38 +83,59 @@ final class AntiEntropy {
             return;
         }
         if (SyncThreshold.ANTI_ENTROPY_INTERVAL_MS.observe(context.monotonicMs() >= dueMs)) {
-            startFullRound(complete.get());
+            startFullRound(complete);
         } else if (!covered.isEmpty()) {
             List<Long> late = complete.get().stream()
                     .filter(id -> !covered.contains(collectionOf(id)))
                     .toList();
             if (!late.isEmpty()) {
-                startRound(late, () -> {});
+                late.forEach(id -> covered.add(collectionOf(id)));
+                reconciliation.startRound(late, () -> endOrPause(complete.get(), () -> {}));
             }
         }
     }
 
-    private void startFullRound(List<Long> complete) {
+    private void startFullRound(Supplier<List<Long>> complete) {
         dueMs = UNSCHEDULED;
+        if (!covered.isEmpty()) {
+            context.antiEntropy().stopSlicing();
+        }
         covered.clear();
-        if (complete.isEmpty()) {
-            schedule();
-        } else {
-            startRound(complete, () -> {
+        List<Long> ids = complete.get();
+        ids.forEach(id -> covered.add(collectionOf(id)));
+        Runnable onEnd = () -> endOrPause(complete.get(), () -> {
+            if (!ids.isEmpty()) {
                 tokens.noteAntiEntropy();
-                schedule();
-            });
+            }
+            schedule();
+        });
+        List<Long> left = ids.stream().filter(this::hasWorkLeft).toList();
+        if (left.isEmpty()) {
+            onEnd.run();
+        } else {
+            reconciliation.startRound(left, onEnd);
         }
     }
 
-    private void startRound(List<Long> ids, Runnable onEnd) {
-        ids.forEach(id -> covered.add(collectionOf(id)));
-        reconciliation.startRound(ids, () -> {
-            onEnd.run();
-            if (reconciliation.hasCopiesLeft()) {
-                dueMs = context.monotonicMs() + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value() + DELAY_MS_MIN;
-            }
-        });
+    /** A sender compares a query at most once an hour in one session. So an unfinished round continues then, or in the next session. */
+    private void endOrPause(List<Long> complete, Runnable onEnded) {
+        if (complete.stream().anyMatch(id -> context.antiEntropy().hasStarted(keyOf(id)) && hasWorkLeft(id))) {
+            dueMs = context.monotonicMs() + SyncThreshold.ANTI_ENTROPY_PAUSE_MS.value() + DELAY_MS_MIN;
+        } else {
+            context.progress().endAntiEntropy();
+            onEnded.run();
+        }
+    }
+
+    private boolean hasWorkLeft(long id) {
+        AntiEntropyRound round = context.antiEntropy();
+        SubscriptionQuery query = queries.query(id);
+        return !round.hasFinished(keyOf(id))
+                || (query != null && !query.isUnfiltered() && round.copiesLeft().containsKey(query.collection()));
+    }
+
+    private QueryKey keyOf(long id) {
+        return queries.keysOf(List.of(id)).first();
     }
 
     /** The empty string for a server's query for all collections. */

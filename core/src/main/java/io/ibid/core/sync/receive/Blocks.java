@@ -2,6 +2,7 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.ArrayList;
@@ -11,7 +12,7 @@ import java.util.function.Supplier;
 
 /**
  * The data of a {@link Segment}: consecutive {@link StagedBlock}s, the first ones in memory and the rest spilled to the scratch storage.
- * Several segments may share them. The loop adds blocks; once it has stopped, other threads may read.
+ * Those of an earlier process are in the store. Several segments may share them. The loop adds blocks; once it has stopped, other threads may read.
  */
 final class Blocks {
     private static final byte TABLE = 'G';
@@ -27,10 +28,39 @@ final class Blocks {
     private long bytes;
     private int owners = 1;
 
+    /** How many blocks an earlier process has saved. Then there are no others. */
+    private final int restoredCount;
+
+    /** Whether the store has a copy. */
+    private boolean isSaved;
+
     Blocks(StagingStorage.Allowance memory) {
         this.memory = memory;
         this.storage = memory.storage();
         this.id = storage.newSegmentId();
+        this.restoredCount = 0;
+    }
+
+    Blocks(StagingStorage storage, SavedSegment saved) {
+        this.memory = storage.newAllowance();
+        this.storage = storage;
+        this.id = saved.id();
+        this.restoredCount = saved.blocks();
+        this.bytes = saved.bytes();
+        this.isSaved = true;
+        storage.quota().add(bytes);
+    }
+
+    long id() {
+        return id;
+    }
+
+    boolean isSaved() {
+        return isSaved;
+    }
+
+    void markSaved() {
+        isSaved = true;
     }
 
     long bytes() {
@@ -38,7 +68,7 @@ final class Blocks {
     }
 
     int size() {
-        return inMemory.size() + spilledCount;
+        return inMemory.size() + spilledCount + restoredCount;
     }
 
     /** @param spill gives the batch that the caller writes to the scratch storage, should the session's memory be used up */
@@ -58,6 +88,9 @@ final class Blocks {
     }
 
     byte[] read(int number) {
+        if (restoredCount > 0) {
+            return storage.readSaved(id, number);
+        }
         if (number < inMemory.size()) {
             return inMemory.get(number);
         }
@@ -72,7 +105,7 @@ final class Blocks {
         owners++;
     }
 
-    /** The last owner frees the memory, the quota and the entries in the scratch storage. */
+    /** The last owner frees the memory, the quota and the entries in both storages. */
     void release() {
         if (--owners < 0) {
             throw new AssertionError("the staged blocks " + id + " were released once too often");
@@ -82,6 +115,9 @@ final class Blocks {
         }
         memory.release(inMemoryBytes);
         storage.quota().remove(bytes);
+        if (isSaved) {
+            storage.removeSaved(SavedSegment.removals(id, size()));
+        }
         for (long next = 0; next < spilledCount; ) {
             Batch batch = new Batch();
             long end = next + SyncThreshold.STAGING_REMOVALS.cap(spilledCount - next);

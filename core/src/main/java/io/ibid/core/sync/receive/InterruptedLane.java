@@ -33,6 +33,23 @@ record InterruptedLane(
         return new InterruptedLane(Collections.emptySortedSet(), segments, checkpoint, tags, needed, tokenCommit);
     }
 
+    /**
+     * Replaces this lane by one that names only the first needed documents, since a long RESUME may outlast every session. The dropped entries count
+     * again, so the next CUT finds the others.
+     */
+    InterruptedLane withShortList() {
+        ListBudget budget = new ListBudget(ListBudget.SHORT_BYTES);
+        List<Message.NeededDocument> first = needed.stream()
+                .takeWhile(wanted -> budget.tryAdd(wanted.key(), wanted.vector().size()))
+                .toList();
+        if (first.size() == needed.size()) {
+            return this;
+        }
+        List<Segment> whole = segments.stream().map(Segment::share).toList();
+        discard();
+        return new InterruptedLane(queries, whole, checkpoint, tags, first, tokenCommit);
+    }
+
     void discard() {
         segments.forEach(Segment::discard);
     }

@@ -5,16 +5,17 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.sync.peer.RemotePeer;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an ended session leaves to the next one with the same sender.
  *
  * @param peer the remote peer that has claimed the sender's store id
- * @param grant the rights under which the sender has picked the changes
+ * @param grant the rights under which the sender has picked the changes; null after a restart
  * @param lanes the lanes that can resume from a checkpoint
  * @param reusable all staged changes, those of the lanes included, for {@link ReusableSegments}
  */
-record InterruptedTransfer(PeerKey peer, Grant grant, List<InterruptedLane> lanes, List<Segment> reusable) {
+record InterruptedTransfer(PeerKey peer, @Nullable Grant grant, List<InterruptedLane> lanes, List<Segment> reusable) {
     boolean isEmpty() {
         return lanes.isEmpty() && reusable.isEmpty();
     }
@@ -35,7 +36,8 @@ record InterruptedTransfer(PeerKey peer, Grant grant, List<InterruptedLane> lane
      * segment may also pass to another login of the same peer, but not to another peer: its hash does not cover its values.
      */
     InterruptedTransfer passedTo(RemotePeer next) {
-        if (next.grant().userId().equals(grant.userId())
+        if (grant != null
+                && next.grant().userId().equals(grant.userId())
                 && next.grant().permissions().equals(grant.permissions())) {
             return this;
         }

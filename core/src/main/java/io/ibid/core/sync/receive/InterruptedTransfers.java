@@ -2,8 +2,10 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.Timers;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.peer.RemotePeer;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -58,6 +60,16 @@ final class InterruptedTransfers {
         if (transfer != null) {
             transfer.discard();
         }
+    }
+
+    /** Discards what the peer has sent under other store ids. A crash may have lost the record that those were its own. */
+    void discardFormerStores(RemotePeer remote) {
+        bySender.entrySet().stream()
+                .filter(kept -> kept.getValue().transfer.peer().equals(remote.peerKey())
+                        && !kept.getKey().equals(remote.storeId()))
+                .map(Map.Entry::getKey)
+                .toList()
+                .forEach(this::discard);
     }
 
     void discardAll() {

@@ -10,6 +10,9 @@ final class ListBudget {
     /** The most that one entry of a version vector takes. */
     static final int BYTES_PER_ACTOR = 26;
 
+    /** The size of a list that even a short session carries. */
+    static final int SHORT_BYTES = 4 << 10;
+
     private static final int BYTES_PER_ITEM = 8;
     private static final int BYTES_PER_CHAR = 3;
 

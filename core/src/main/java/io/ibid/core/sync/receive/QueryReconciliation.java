@@ -11,6 +11,8 @@ import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.reconcile.ItemSet;
 import io.ibid.core.sync.reconcile.Range;
 import io.ibid.core.sync.reconcile.Reconciliation;
+import io.ibid.core.sync.reconcile.Slice;
+import io.ibid.core.sync.reconcile.SortKey;
 import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -58,7 +60,7 @@ final class QueryReconciliation {
     /** Notified once, unless the reconciliation is cancelled or the session ends. */
     interface Listener {
         /** @param unnamed the unselected copies that WANT had no capacity for; null for none */
-        void onFinished(long query, @Nullable UnselectedCopies unnamed);
+        void onFinished(int differences, @Nullable UnselectedCopies unnamed);
     }
 
     private sealed interface Phase extends CheckedPhase<Phase> {
@@ -106,10 +108,12 @@ final class QueryReconciliation {
     private final long query;
     private final Selection selection;
     private final Purpose purpose;
+    private final @Nullable Slice slice;
     private final Listener listener;
 
     private Phase phase = new Phase.Fingerprinting();
     private int rounds;
+    private int differences;
 
     /** Named in WANT besides the differences; null if there are none. */
     private @Nullable UnselectedCopies copies;
@@ -120,7 +124,9 @@ final class QueryReconciliation {
             long query,
             Selection selection,
             Purpose purpose,
+            @Nullable Slice slice,
             Listener listener) {
+        this.slice = slice;
         this.context = context;
         this.handover = context.access().handover(context.remote());
         this.key = key;
@@ -170,7 +176,7 @@ final class QueryReconciliation {
         Fingerprint own = items.fingerprint();
         if (copies != null) {
             // WANT is legal only after the fingerprints have differed.
-            own = new Fingerprint(own.count() + 1, own.high(), own.low() + 1);
+            own = own.mismatching();
         }
         phase = phase.transitionTo(new Phase.Opened(items), this);
         send(new ReconStep.Open(own));
@@ -200,7 +206,7 @@ final class QueryReconciliation {
         } else if (phase instanceof Phase.Opened(ItemSet.Builder items)) {
             phase = phase.transitionTo(new Phase.Sorting(), this);
             context.offload(
-                    () -> new Reconciliation(items.build(), true),
+                    () -> new Reconciliation(items.build(), true, slice),
                     task -> continueWith(task, state -> {
                         phase = phase.transitionTo(new Phase.Narrowing(state), this);
                         narrow(state, ranges);
@@ -246,6 +252,7 @@ final class QueryReconciliation {
         }
         phase = phase.transitionTo(new Phase.Concluding(), this);
         SortedMap<Long, VersionVector> wanted = pickWanted(state.wanted(), departed);
+        differences = wanted.size();
         scan(snapshot -> withOwnVersions(wanted, snapshot), versions -> {
             if (surplus.isEmpty()) {
                 addCopiesAndFinish(versions);
@@ -284,17 +291,31 @@ final class QueryReconciliation {
 
     private void addCopiesAndFinish(SortedMap<Long, VersionVector> wanted) {
         UnselectedCopies unselected = copies;
-        if (unselected == null) {
-            sendWant(wanted);
-            finish(null);
+        if (unselected == null || (slice != null && !slice.end().equals(SortKey.END))) {
+            requestAndFinish(wanted, unselected);
             return;
         }
-        long capacity = SyncThreshold.RECONCILIATION_WANTED.value() - wanted.size();
+        long max = Math.min(
+                SyncThreshold.RECONCILIATION_WANTED.value(), slice == null ? Long.MAX_VALUE : slice.documents());
+        long capacity = Math.max(0, max - wanted.size());
         scan(snapshot -> unselected.page(snapshot, key.hash(), capacity), page -> {
             wanted.putAll(page.vectors());
-            sendWant(wanted);
-            finish(page.rest());
+            requestAndFinish(wanted, page.rest());
         });
+    }
+
+    /** Anti-entropy moves on only once the sender has the request, which it stores as repairs. */
+    private void requestAndFinish(SortedMap<Long, VersionVector> wanted, @Nullable UnselectedCopies unnamed) {
+        sendWant(wanted);
+        if (purpose == Purpose.ANTI_ENTROPY && !wanted.isEmpty()) {
+            context.session().afterRoundTrip(() -> {
+                if (!(phase instanceof Phase.Ended)) {
+                    finish(unnamed);
+                }
+            });
+        } else {
+            finish(unnamed);
+        }
     }
 
     private void sendWant(SortedMap<Long, VersionVector> wanted) {
@@ -357,7 +378,7 @@ final class QueryReconciliation {
 
     private void finish(@Nullable UnselectedCopies unnamed) {
         phase = phase.transitionTo(new Phase.Ended(), this);
-        listener.onFinished(query, unnamed);
+        listener.onFinished(differences, unnamed);
     }
 
     void cancel() {

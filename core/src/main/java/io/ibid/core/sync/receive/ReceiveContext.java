@@ -13,6 +13,7 @@ import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.context.SyncHost;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
+import io.ibid.core.sync.progress.AntiEntropyRound;
 import io.ibid.core.sync.progress.PeerProgress;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.threshold.SyncThreshold;
@@ -67,6 +68,11 @@ record ReceiveContext(
     /** Any thread. Whether fingerprints and filters for the remote peer may include the document. */
     boolean mayCompare(DocumentKey key) {
         return host.access().mayCompare(remote, key);
+    }
+
+    /** See {@link PeerProgress#antiEntropy}. */
+    AntiEntropyRound antiEntropy() {
+        return progress.antiEntropy(env().randomness());
     }
 
     /** Our newest published commit. */

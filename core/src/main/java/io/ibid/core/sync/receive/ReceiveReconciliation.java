@@ -3,7 +3,11 @@ package io.ibid.core.sync.receive;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.context.SessionKey;
+import io.ibid.core.sync.progress.AntiEntropyRound;
 import io.ibid.core.sync.reconcile.Fingerprint;
+import io.ibid.core.sync.reconcile.ItemHash;
+import io.ibid.core.sync.reconcile.Slice;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.sync.subscription.Selection;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -16,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -59,9 +62,6 @@ final class ReceiveReconciliation {
 
     /** The collections whose {@link UnselectedCopies} were named since the latest round started: once for all their queries. */
     private final Set<String> copiesNamed = new TreeSet<>();
-
-    /** By collection: the hash from which the next round names the unselected copies that the last one had no capacity for. */
-    private final Map<String, Long> copiesLeft = new TreeMap<>();
 
     ReceiveReconciliation(ReceiveContext context, LocalSubscriptions queries, SessionKey key) {
         this.context = context;
@@ -124,12 +124,6 @@ final class ReceiveReconciliation {
                 || queue.stream().anyMatch(blocks);
     }
 
-    /** Whether the last round had no capacity to name all {@link UnselectedCopies}. */
-    boolean hasCopiesLeft() {
-        return copiesLeft.keySet().stream()
-                .anyMatch(collection -> !queries.on(collection).isEmpty());
-    }
-
     /** Stops reconciling the queries that are no longer wanted. */
     void dropCancelled() {
         queue.removeIf(id -> !queries.isWanted(id));
@@ -168,19 +162,55 @@ final class ReceiveReconciliation {
             // An empty fingerprint asks for everything that the query selects.
             snapshot.close();
             context.session().send(new Message.Recon(id, new ReconStep.Open(Fingerprint.EMPTY)));
+            if (purpose == QueryReconciliation.Purpose.ANTI_ENTROPY) {
+                context.antiEntropy().finish(queries.keysOf(List.of(id)).first(), null, 0);
+                selection.collections().forEach(context.antiEntropy().copiesLeft()::remove);
+            }
             leaveRound(id);
             return;
         }
-        if (purpose != QueryReconciliation.Purpose.ANTI_ENTROPY) {
-            context.progress().setInterruptedReconciliations(interruptions + 1);
+
+        if (purpose == QueryReconciliation.Purpose.ANTI_ENTROPY) {
+            startAntiEntropy(id, selection, snapshot);
+            return;
         }
-        running = new QueryReconciliation(context, key, id, selection, purpose, this::onFinished);
-        if (purpose != QueryReconciliation.Purpose.ANTI_ENTROPY && outlastsSessions(own)) {
+        context.progress().setInterruptedReconciliations(interruptions + 1);
+        running = new QueryReconciliation(
+                context, key, id, selection, purpose, null, (differences, unnamed) -> onFinished(id));
+        if (outlastsSessions(own)) {
             snapshot.close();
             running.requestAll();
         } else {
-            running.start(snapshot, purpose == QueryReconciliation.Purpose.FIRST_SYNC ? null : copiesToName(selection));
+            running.start(
+                    snapshot,
+                    purpose == QueryReconciliation.Purpose.FIRST_SYNC
+                            ? null
+                            : copiesToName(selection, key.hash(), Collections.emptyMap()));
         }
+    }
+
+    private void startAntiEntropy(long id, Selection selection, Published snapshot) {
+        AntiEntropyRound progress = context.antiEntropy();
+        QueryKey query = queries.keysOf(List.of(id)).first();
+        Slice slice = progress.start(query, selection.isFiltered());
+        UnselectedCopies copies = copiesToName(selection, progress.copyOrder(), progress.copiesLeft());
+        running = new QueryReconciliation(
+                context,
+                key,
+                id,
+                selection,
+                QueryReconciliation.Purpose.ANTI_ENTROPY,
+                slice,
+                (differences, unnamed) -> {
+                    progress.finish(query, slice, differences);
+                    if (unnamed != null) {
+                        progress.copiesLeft().put(unnamed.collection(), unnamed.fromHash());
+                    } else if (copies != null) {
+                        progress.copiesLeft().remove(copies.collection());
+                    }
+                    onFinished(id);
+                });
+        running.start(snapshot, copies);
     }
 
     /** Whether receiving all that the query selects costs less than finding out what we lack. */
@@ -223,26 +253,23 @@ final class ReceiveReconciliation {
     }
 
     /** Unselected copies are named in each anti-entropy round, and after a lost resume token, which restarts the interval between rounds. */
-    private @Nullable UnselectedCopies copiesToName(Selection selection) {
+    private @Nullable UnselectedCopies copiesToName(Selection selection, ItemHash order, Map<String, Long> left) {
         SubscriptionQuery query = selection.query();
         if (query == null || !selection.isFiltered() || copiesNamed.contains(query.collection())) {
             return null;
         }
         String collection = query.collection();
         copiesNamed.add(collection);
-        Long fromHash = copiesLeft.remove(collection);
+
         return new UnselectedCopies(
                 collection,
                 queries.on(collection),
                 context::mayCompare,
-                fromHash == null ? UnselectedCopies.FIRST_HASH : fromHash);
+                order,
+                left.getOrDefault(collection, UnselectedCopies.FIRST_HASH));
     }
 
-    /** @param unnamed the unselected copies that the reconciliation had no capacity for; null for none */
-    private void onFinished(long id, @Nullable UnselectedCopies unnamed) {
-        if (unnamed != null) {
-            copiesLeft.put(unnamed.collection(), unnamed.fromHash());
-        }
+    private void onFinished(long id) {
         running = null;
         leaveRound(id);
         startNext();

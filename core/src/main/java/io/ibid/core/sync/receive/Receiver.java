@@ -70,6 +70,7 @@ public final class Receiver {
     private final FrameReader in;
     private final CheckpointOffers offers;
     private final ReusableSegments reusable;
+    private final StagingSaver saver;
     private final UnitWriter writer;
     private final UnitApplier unit;
     private final ProgressiveApplier progressive;
@@ -104,6 +105,7 @@ public final class Receiver {
         lanes = new ReceiveLanes(queries, session.creditBytes(host.config()), this::newStaging);
         offers = new CheckpointOffers(host.config(), queries);
         reusable = new ReusableSegments(context);
+        saver = new StagingSaver(context, this::shareStaged);
         writer = new UnitWriter(context, evictions, setAside);
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, this::onUnitAcknowledged);
         held = new HeldResponder(context, lanes, queries, reusable, key);
@@ -123,6 +125,9 @@ public final class Receiver {
     public void start() {
         phase = phase.transitionTo(Phase.PREPARING, this);
         context.registry().sessionStarted(context.sender(), context.session());
+        if (saver.isEnabled()) {
+            context.registry().interrupted().discardFormerStores(context.remote());
+        }
         if (context.registry().isApplyingBatch(context.sender())) {
             // Where the backfill resumes depends on the outcome.
             context.afterPendingWrites(this::prepareResume);
@@ -151,6 +156,8 @@ public final class Receiver {
         }
         // The checkpoints stay in the registry until RESUME, since an eviction may still void them.
         context.registry().interrupted().keep(context.sender(), transfer.onlyLanes());
+        unit.expectInterruption();
+        saver.resume(transfer.reusable());
         reusable.offer(transfer.reusable(), then);
     }
 
@@ -221,8 +228,9 @@ public final class Receiver {
             return List.of();
         }
         transfer.reusable().forEach(Segment::discard); // of an older session that has ended just now
-        return transfer.withoutLanes(lane -> !Segment.areFlushed(lane.segments()))
-                .lanes();
+        return transfer.withoutLanes(lane -> !Segment.areFlushed(lane.segments())).lanes().stream()
+                .map(lane -> context.remote().resumesTransfers() ? lane.withShortList() : lane)
+                .toList();
     }
 
     private void sendResume(@Nullable ResumeToken token, List<EvictionPosition> evicted) {
@@ -305,6 +313,7 @@ public final class Receiver {
             reconciliation.onBackfillProgress();
         }
         progressive.applyNextBatch();
+        saver.onStaged();
         flowControl.onStaged(chunk.entries());
     }
 
@@ -429,6 +438,7 @@ public final class Receiver {
     private void onUnitAcknowledged() {
         if (!cutLeavesBackfillOpen) {
             reusable.discard();
+            saver.reset();
         }
         if (defersNewQueries) {
             onSubscriptionsChanged();
@@ -494,7 +504,10 @@ public final class Receiver {
         }
         phase = phase.transitionTo(Phase.CLOSED, this);
         flowControl.close();
-        context.registry().sessionEnded(context.sender(), context.session(), interrupt());
+        InterruptedTransfer transfer = interrupt();
+        reusable.discard();
+        saver.close(transfer.reusable());
+        context.registry().sessionEnded(context.sender(), context.session(), transfer);
         unit.close();
         lanes.discardStaged();
     }
@@ -519,10 +532,10 @@ public final class Receiver {
     /** The partial entries, the segments of this session, and those of earlier ones that it has not used; each once. */
     private List<Segment> shareStaged() {
         Staging partialEntries = newStaging(new CreditWindow(0));
-        in.takePartialEntries().forEach(partialEntries::addPartialEntry);
+        in.copyPartialEntries().forEach(partialEntries::addPartialEntry);
         List<Segment> all = new ArrayList<>(partialEntries.takeAll());
         lanes.sealAll().forEach(segment -> all.add(segment.share()));
-        all.addAll(reusable.takeUnused());
+        all.addAll(reusable.shareUnused());
         Map<Blocks, Segment> distinct = new LinkedHashMap<>();
         for (Segment segment : all) {
             if (distinct.putIfAbsent(segment.blocks(), segment) != null) {

@@ -1,8 +1,11 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.env.Env;
+import io.ibid.core.env.PeerKey;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.image.SavedSegment;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.record.StoreId;
@@ -42,10 +45,11 @@ public final class ReceiverRegistry {
 
     private InitialSync initialSync = new InitialSync(InitialSync.Mode.AUTO, Long.MAX_VALUE);
 
-    public ReceiverRegistry(Env env, SyncConfig config, TokenCache tokens, ProgressiveSync progressiveSync) {
+    public ReceiverRegistry(
+            Env env, SyncConfig config, Writer writer, TokenCache tokens, ProgressiveSync progressiveSync) {
         this.tokens = tokens;
         this.progressiveSync = progressiveSync;
-        this.staging = new StagingStorage(env, config);
+        this.staging = new StagingStorage(env, config, writer);
         this.interrupted = new InterruptedTransfers(env.timers());
     }
 
@@ -60,6 +64,24 @@ public final class ReceiverRegistry {
                 // The next session with this sender logs it, and starts from the beginning.
             }
         });
+    }
+
+    /** At startup: keeps what {@link StagingSaver} has stored as interrupted transfers. */
+    public void loadSavedTransfers() {
+        SortedMap<StoreId, InterruptedTransfer> transfers = new TreeMap<>();
+        for (SavedSegment saved : staging.loadSaved()) {
+            PeerKey peer = PeerKey.of(saved.peerKey());
+            InterruptedTransfer transfer = transfers.computeIfAbsent(
+                    saved.sender(), sender -> new InterruptedTransfer(peer, null, List.of(), new ArrayList<>()));
+            Segment segment = new Segment(new Blocks(staging, saved), saved.isPartialEntry());
+            segment.seal(0, null, () -> true);
+            if (transfer.peer().equals(peer)) {
+                transfer.reusable().add(segment);
+            } else {
+                segment.discard();
+            }
+        }
+        transfers.forEach(interrupted::keep);
     }
 
     // ---- sessions

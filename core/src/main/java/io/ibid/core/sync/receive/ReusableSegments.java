@@ -13,6 +13,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Offers what interrupted sessions have staged by its content, in STAGED. That resumes what no checkpoint can describe: half an entry, the
@@ -75,16 +76,21 @@ final class ReusableSegments {
                 () -> new Description(
                         whole.stream().map(Segment::run).toList(),
                         partial.stream().map(Partial::new).toList()),
-                task -> context.continueWith(task, description -> {
-                    partials = description.partials;
-                    List<ContentHash> pieces = partials.stream()
-                            .flatMap(entry -> entry.pieces.stream())
-                            .map(Piece::hash)
-                            .toList();
-                    isOffered = true;
-                    context.session().send(new Message.Staged(description.runs, pieces));
-                    then.run();
-                }));
+                task -> {
+                    if (task.result().isEmpty()) {
+                        discard(); // unreadable, and would end the next session too
+                    }
+                    context.continueWith(task, description -> {
+                        partials = description.partials;
+                        List<ContentHash> pieces = partials.stream()
+                                .flatMap(entry -> entry.pieces.stream())
+                                .map(Piece::hash)
+                                .toList();
+                        isOffered = true;
+                        context.session().send(new Message.Staged(description.runs, pieces));
+                        then.run();
+                    });
+                });
     }
 
     private void add(Segment segment) {
@@ -131,24 +137,24 @@ final class ReusableSegments {
                 FaultCode.BUSY, "reconnect to send again: REUSE names changes that are no longer staged");
     }
 
-    /** Removes and returns what the next session may still need. A partial entry that was mostly reused lives on in its successor. */
-    List<Segment> takeUnused() {
+    /** Shares what the next session may still need. A partial entry that was mostly reused lives on in its successor, and is freed. */
+    List<Segment> shareUnused() {
         for (Partial partial : partials) {
-            if (2 * partial.used.cardinality() >= partial.pieces.size()) {
-                partialEntries.remove(partial.segment);
+            if (2 * partial.used.cardinality() >= partial.pieces.size() && partialEntries.remove(partial.segment)) {
                 partial.segment.discard();
             }
         }
-        List<Segment> unused = new ArrayList<>(partialEntries);
-        unused.addAll(runs.values());
+        return Stream.concat(partialEntries.stream(), runs.values().stream())
+                .map(Segment::share)
+                .toList();
+    }
+
+    void discard() {
+        partialEntries.forEach(Segment::discard);
+        runs.values().forEach(Segment::discard);
         partials = List.of();
         partialEntries.clear();
         runs.clear();
         isOffered = false;
-        return unused;
-    }
-
-    void discard() {
-        takeUnused().forEach(Segment::discard);
     }
 }

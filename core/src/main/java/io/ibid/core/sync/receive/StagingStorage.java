@@ -7,10 +7,20 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.image.SavedSegment;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.record.Keys;
 import io.ibid.core.sync.context.SyncConfig;
+import io.ibid.core.value.MalformedException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -18,12 +28,14 @@ import org.slf4j.Logger;
 
 /**
  * Where all sessions of a database stage changes: in memory up to an {@link Allowance} per session, and beyond it in the scratch storage.
- * Nothing here has to survive a restart, so nothing is fsynced. Loop only, except {@link #snapshot}.
+ * Only the copies that a {@link StagingSaver} puts into the store survive a restart. Loop only, except for reading.
  */
 final class StagingStorage {
     private static final Logger log = Logs.of(StagingStorage.class);
 
     private final Storage scratch;
+    private final Storage durable;
+    private final Writer writer;
     private final Offload offload;
     private final Timers timers;
     private final MemoryAccount memory;
@@ -39,9 +51,14 @@ final class StagingStorage {
 
     private long lastSegmentId;
 
+    /** Removals from the store that a timer is about to submit together. */
+    private List<SidePut> removals = new ArrayList<>();
+
     private record Write(Batch batch, Consumer<@Nullable Throwable> done) {}
 
-    StagingStorage(Env env, SyncConfig config) {
+    StagingStorage(Env env, SyncConfig config, Writer writer) {
+        this.durable = env.durable();
+        this.writer = writer;
         this.scratch = env.scratch();
         this.offload = env.offload();
         this.timers = env.timers();
@@ -104,6 +121,49 @@ final class StagingStorage {
             write.done.accept(failure);
             startNextWrite();
         });
+    }
+
+    /** At startup: the segments that earlier processes have saved, newest first. */
+    List<SavedSegment> loadSaved() {
+        List<SavedSegment> saved = new ArrayList<>();
+        try (Snapshot snapshot = durable.snapshot();
+                Cursor rows = snapshot.scan(Keys.savedSegments(), Keys.after(Keys.savedSegments()), false)) {
+            while (rows.next()) {
+                try {
+                    lastSegmentId = SavedSegment.idOf(rows.key());
+                    saved.add(SavedSegment.read(rows.key(), rows.value()));
+                } catch (MalformedException e) {
+                    log.warn(
+                            "Cannot read a part of an interrupted transfer, so it will be received again: {}",
+                            e.getMessage());
+                }
+            }
+        }
+        Collections.reverse(saved);
+        return saved;
+    }
+
+    /** Any thread. */
+    byte[] readSaved(long id, int number) {
+        try (Snapshot snapshot = durable.snapshot()) {
+            return SavedSegment.readBlock(snapshot, id, number);
+        }
+    }
+
+    /** Retries while the disk is full. After any other failure, the next process loads the rows and discards them again. */
+    void removeSaved(List<SidePut> rows) {
+        if (removals.isEmpty()) {
+            timers.after(0, () -> {
+                List<SidePut> due = removals;
+                removals = new ArrayList<>();
+                writer.submit(head -> head.beside(due), decided -> {
+                    if (decided instanceof Decided.Failed(Throwable cause) && StorageRetry.isDue(cause, 0)) {
+                        timers.after(StorageRetry.DELAY_MS, () -> removeSaved(due));
+                    }
+                });
+            });
+        }
+        removals.addAll(rows);
     }
 
     Allowance newAllowance() {

@@ -81,6 +81,9 @@ final class UnitApplier {
     /** How often the storage has rejected the unit. */
     private int failures;
 
+    /** The size of the next NEED. */
+    private int needBytes;
+
     UnitApplier(
             ReceiveContext context,
             ReceiveLanes lanes,
@@ -90,6 +93,7 @@ final class UnitApplier {
             UnitWriter writer,
             Runnable onAcknowledged) {
         this.context = context;
+        this.needBytes = context.config().listBytesMax();
         this.lanes = lanes;
         this.queries = queries;
         this.evictions = evictions;
@@ -97,6 +101,11 @@ final class UnitApplier {
         this.writer = writer;
         this.onAcknowledged = onAcknowledged;
         this.lazyPush = new LazyPush(context, this::commitIfReady);
+    }
+
+    /** The session continues an interrupted transfer, and may not last for a long NEED. So the lists start small, and double. */
+    void expectInterruption() {
+        needBytes = Math.min(needBytes, ListBudget.SHORT_BYTES);
     }
 
     boolean hasPendingCut() {
@@ -245,7 +254,8 @@ final class UnitApplier {
     private void sendNeed(Need need) {
         clearCut(Phase.MISSING_BASE);
         List<Message.NeededDocument> wanted = new ArrayList<>();
-        ListBudget budget = new ListBudget(context.config());
+        ListBudget budget = new ListBudget(needBytes);
+        needBytes = Math.min(2 * needBytes, context.config().listBytesMax());
         for (Need.Document document : need.documents()) {
             if (!budget.tryAdd(document.key(), document.vector().size())) {
                 break;

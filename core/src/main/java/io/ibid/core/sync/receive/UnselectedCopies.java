@@ -8,6 +8,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.subscription.Selection;
+import io.ibid.core.sync.wire.ReconStep;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -17,14 +18,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * The documents of a subscribed collection that none of our queries selects, mostly because they have left one. The sender does not know that
  * we hold them, and their tombstones match no query. So anti-entropy names them in WANT, and the sender returns those of which it has a later
- * version or a tombstone. Immutable; the scans must not run on the loop.
+ * version or a tombstone. The scans run off the loop, one at a time.
  *
  * @param queries all of our queries on the collection
  * @param mayName the documents that the sender may learn of
- * @param fromHash where an earlier round of this session had to stop, or {@link #FIRST_HASH}
+ * @param order the hash by which the copies are split into pages
+ * @param fromHash where an earlier page had to stop, or {@link #FIRST_HASH}
  */
 record UnselectedCopies(
-        String collection, List<SubscriptionQuery> queries, Predicate<DocumentKey> mayName, long fromHash) {
+        String collection,
+        List<SubscriptionQuery> queries,
+        Predicate<DocumentKey> mayName,
+        ItemHash order,
+        long fromHash) {
     static final long FIRST_HASH = Long.MIN_VALUE;
 
     /**
@@ -37,24 +43,26 @@ record UnselectedCopies(
 
     /** The copies with the least hashes, at most so many. */
     Page page(Published snapshot, ItemHash hash, long max) {
-        NavigableMap<Long, VersionVector> vectors = new TreeMap<>();
+        NavigableMap<Long, ReconStep.Wanted> least = new TreeMap<>();
         long leastOmitted = Long.MAX_VALUE;
         try (RecordScan scan = snapshot.records(collection)) {
             for (Record record = scan.next(); record != null; record = scan.next()) {
-                long keyHash = hash.hash(record.key());
+                long keyHash = order.hash(record.key());
                 if (keyHash >= fromHash && keyHash < leastOmitted && isUnselected(record)) {
-                    vectors.put(keyHash, record.vv());
-                    if (vectors.size() > max) {
-                        leastOmitted = vectors.pollLastEntry().getKey();
+                    least.put(keyHash, new ReconStep.Wanted(hash.hash(record.key()), record.vv()));
+                    if (least.size() > max) {
+                        leastOmitted = least.pollLastEntry().getKey();
                     }
                 }
             }
         }
+        NavigableMap<Long, VersionVector> vectors = new TreeMap<>();
+        least.values().forEach(copy -> vectors.put(copy.hash(), copy.vector()));
         return new Page(
                 vectors,
                 leastOmitted == Long.MAX_VALUE
                         ? null
-                        : new UnselectedCopies(collection, queries, mayName, leastOmitted));
+                        : new UnselectedCopies(collection, queries, mayName, order, leastOmitted));
     }
 
     boolean exist(Published snapshot) {

@@ -18,4 +18,9 @@ public record Fingerprint(long count, long high, long low) {
         long borrow = Long.compareUnsigned(low, part.low) < 0 ? 1 : 0;
         return new Fingerprint(count - part.count, high - part.high - borrow, low - part.low);
     }
+
+    /** A fingerprint that is not empty, and that the remote peer's will not match. */
+    public Fingerprint mismatching() {
+        return new Fingerprint(count + 1, high, low + 1);
+    }
 }

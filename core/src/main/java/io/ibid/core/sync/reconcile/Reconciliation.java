@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One peer's side of a reconciliation. The peers answer each other's ranges until all are settled. The receiver then knows which of the
@@ -23,11 +24,18 @@ public final class Reconciliation {
 
     private final ItemSet own;
     private final boolean isReceiver;
+    private final @Nullable Slice slice;
     private final SortedSet<Long> wanted = new TreeSet<>();
     private final SortedSet<Long> surplus = new TreeSet<>();
 
     /** @param isReceiver whether this is the side that collects the differences */
     public Reconciliation(ItemSet own, boolean isReceiver) {
+        this(own, isReceiver, null);
+    }
+
+    /** @param slice null to find all differences; otherwise the receiver answers the ranges outside it as settled */
+    public Reconciliation(ItemSet own, boolean isReceiver, @Nullable Slice slice) {
+        this.slice = slice;
         this.own = own;
         this.isReceiver = isReceiver;
     }
@@ -56,6 +64,9 @@ public final class Reconciliation {
      */
     public List<Range> answer(List<Range> ranges) {
         Answer answer = new Answer();
+        if (slice != null) {
+            slice.startMessage();
+        }
         SortKey start = SortKey.START;
         int from = 0;
         for (Range range : ranges) {
@@ -77,13 +88,20 @@ public final class Reconciliation {
 
     private void answer(Answer answer, Range range, SortKey start, int from, int to) {
         SortKey end = range.end();
-        switch (range.summary()) {
+        switch (slice == null || slice.overlaps(start, end) ? range.summary() : Range.SETTLED) {
             case Range.Settled settled -> answer.add(end, Range.SETTLED);
             case Range.Sum(Fingerprint theirs) -> {
                 if (theirs.equals(own.fingerprint(from, to))) {
                     answer.add(end, Range.SETTLED);
                 } else if (theirs.count() == 0) {
                     answerListing(answer, List.of(), start, end, from, to);
+                } else if (slice != null) {
+                    // The sender splits a sum. To a list it would respond with up to a thousand items.
+                    answer.add(
+                            end,
+                            slice.tryAddRange(start, theirs.count())
+                                    ? new Range.Sum(own.fingerprint(from, to).mismatching())
+                                    : Range.SETTLED);
                 } else if (to - from < LEAF) {
                     answer.add(end, new Range.Listing(own.items(from, to)));
                 } else {
@@ -117,7 +135,11 @@ public final class Reconciliation {
                 wanted.add(item.key().hash());
             }
         }
-        mine.forEach(item -> surplus.add(item.key().hash()));
+        for (Item item : mine) {
+            if (slice == null || slice.tryAddSurplus(item.key())) {
+                surplus.add(item.key().hash());
+            }
+        }
     }
 
     /** Adds the fingerprints of about equal parts. A part that is small or cannot be split is listed instead. */

@@ -28,10 +28,10 @@ final class EntryBuffer {
     /** An item of STAGED that stands at this position, in place of so many encoded bytes. A run is not encoded at all. */
     record Reference(long position, int bytes, boolean isPiece, int index) {}
 
-    /** The lane's scan has passed this document of this commit. */
-    record ScanPosition(long commit, DocumentKey document) {}
+    /** The positions of a {@link Message.Checkpoint}. */
+    record ScanProgress(long commit, DocumentKey document, Message.@Nullable ScanPosition checked) {}
 
-    private record Checkpoint(long position, ScanPosition scan) {}
+    private record Checkpoint(long position, ScanProgress scan) {}
 
     /** @param scan how far the scan had come before the next entry was appended; null if unknown */
     private record Held(
@@ -39,8 +39,8 @@ final class EntryBuffer {
             Delta delta,
             byte[] signature,
             int bytes,
-            @Nullable ScanPosition scan) {
-        Held at(@Nullable ScanPosition reached) {
+            @Nullable ScanProgress scan) {
+        Held at(@Nullable ScanProgress reached) {
             return new Held(key, delta, signature, bytes, reached);
         }
     }
@@ -181,7 +181,7 @@ final class EntryBuffer {
     // ---- checkpoints
 
     /** Records that all which the scan must send up to here is appended. */
-    void checkpoint(ScanPosition scan) {
+    void checkpoint(ScanProgress scan) {
         if (held.isEmpty()) {
             addCheckpoint(scan);
         } else {
@@ -189,7 +189,7 @@ final class EntryBuffer {
         }
     }
 
-    private void addCheckpoint(@Nullable ScanPosition scan) {
+    private void addCheckpoint(@Nullable ScanProgress scan) {
         if (scan != null) {
             checkpoints = checkpoints == null ? new ArrayDeque<>() : checkpoints;
             if (!checkpoints.isEmpty() && checkpoints.getLast().position == end) {
@@ -208,8 +208,8 @@ final class EntryBuffer {
 
     /** Removes the checkpoints whose entries were all taken, and returns the last of them; null if there is none. */
     @Nullable
-    ScanPosition takeCheckpoint() {
-        ScanPosition last = null;
+    ScanProgress takeCheckpoint() {
+        ScanProgress last = null;
         while (checkpoints != null && !checkpoints.isEmpty() && checkpoints.element().position <= start) {
             last = checkpoints.remove().scan;
         }

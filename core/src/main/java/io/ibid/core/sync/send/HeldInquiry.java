@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * selects it now. Only the peer knows whether it holds a candidate, so it is asked before the lane's next CUT.
  *
  * <p>The peer responds to ASK with a FILTER of all that it holds of the collection. Or it responds with LIST_PLEASE, gets a LIST of the
- * candidates, and returns its HITS. Only hashes cross the wire. One request is pending at a time. Loop only.
+ * candidates, and returns its HITS. Only hashes cross the wire. One request is pending at a time.
+ *
+ * <p>A lane collects candidates in <i>pages</i>. After a full page its scan waits for the responses, and then reports a checkpoint that covers
+ * them. After an interruption the pages start small and double, so a session of any length settles some. Loop only.
  */
 final class HeldInquiry {
     private enum Phase {
@@ -68,6 +71,7 @@ final class HeldInquiry {
         }
         Request request = new Request(lane, lane.candidates().takeFirstCollection());
         pending = request;
+        lane.candidates().unanswered = request.documents.size();
         context.session().send(new Message.Held(request.collection, new HeldStep.Ask(request.documents.size())));
         long number = ++requests;
         context.startRequestTimeout("HELD", () -> isPending() && requests == number);
@@ -113,6 +117,7 @@ final class HeldInquiry {
     private void finish(Request request) {
         pending = null;
         request.lane.candidates().requested.remove(request.collection);
+        request.lane.candidates().unanswered = 0;
     }
 
     private static void enqueueHeld(SendLane lane, List<DocumentKey> documents, HashFilter filter) {
@@ -125,11 +130,23 @@ final class HeldInquiry {
 
     /** The candidates of one lane that were not asked about yet, and the filters that the remote peer has sent since the last CUT. */
     static final class Candidates {
+        private static final int DOUBLINGS_MAX = 20;
+
         private final SendContext context;
         /** In the order of the scan, so that later changes leave the runs of an interrupted transfer whole. */
         private final SortedMap<String, Set<DocumentKey>> byCollection = new TreeMap<>();
 
         private int size;
+
+        /** The candidates of the pending request. */
+        private int unanswered;
+
+        /** The candidates of this page, including those that are settled. */
+        private int pageSize;
+
+        /** How often the length of a page has doubled. */
+        private int doublings;
+
         private final Map<String, HashFilter> filters = new TreeMap<>();
 
         /** The collections of {@link #requestFilter} whose response has not arrived. */
@@ -138,7 +155,8 @@ final class HeldInquiry {
         /** Allocated on demand, since most sessions have no candidates. */
         private @Nullable ItemHash hasher;
 
-        Candidates(SendContext context) {
+        Candidates(SendContext context, boolean startsSmall) {
+            this.doublings = startsSmall ? 0 : DOUBLINGS_MAX;
             this.context = context;
         }
 
@@ -160,6 +178,7 @@ final class HeldInquiry {
                     .computeIfAbsent(key.collection(), name -> new LinkedHashSet<>())
                     .add(key)) {
                 size++;
+                pageSize++;
             }
         }
 
@@ -188,14 +207,26 @@ final class HeldInquiry {
             return size == 0;
         }
 
-        /** Whether there are as many as one request can name. The lane's scan pauses until they are asked about. */
+        /** Whether the page is full. The lane's scan pauses until {@link #nextPage}. */
         boolean isFull() {
-            return SyncThreshold.HELD_CANDIDATES.isReachedBy(size);
+            return SyncThreshold.HELD_CANDIDATES.isReachedBy(pageSize)
+                    || SyncThreshold.FIRST_HELD_CANDIDATES.isReachedBy(pageSize >> doublings);
+        }
+
+        /** Whether the remote peer has responded about every candidate. */
+        boolean areSettled() {
+            return size == 0 && unanswered == 0;
+        }
+
+        void nextPage() {
+            pageSize = 0;
+            doublings = Math.min(doublings + 1, DOUBLINGS_MAX);
         }
 
         /** Drops the filters. From a CUT on, all departures are tracked. */
         void onCut() {
             filters.clear();
+            pageSize = 0;
         }
 
         private List<DocumentKey> takeFirstCollection() {

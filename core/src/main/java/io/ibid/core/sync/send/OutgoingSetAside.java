@@ -78,6 +78,10 @@ final class OutgoingSetAside {
         return announced.isEmpty();
     }
 
+    boolean mayBeUndelivered(Record record) {
+        return record.commit() > Math.min(progress.acknowledged(), list().mark(record.key()));
+    }
+
     private void update(SetAsideList list) {
         progress.setSetAside(progress.setAside().withOutgoing(list));
     }
@@ -167,7 +171,7 @@ final class OutgoingSetAside {
     }
 
     private SetAsideList.Entry entry(SetAsideReason reason, Record record) {
-        long unchangedUpTo = host.recentChanges().unchangedUpTo(record.key(), progress.acknowledged());
+        long unchangedUpTo = host.recentChanges().history().unchangedUpTo(record.key(), progress.acknowledged());
         return new SetAsideList.Entry(reason, Math.min(unchangedUpTo, record.commit() - 1));
     }
 

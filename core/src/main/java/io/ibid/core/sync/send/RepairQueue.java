@@ -5,6 +5,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +33,9 @@ final class RepairQueue {
 
     private boolean isLoading;
 
+    /** Starts small and doubles, so that a short session completes a batch too. */
+    private int batchSize = SyncThreshold.FIRST_REPAIRS.intValue();
+
     RepairQueue(Writer writer, StoreId remote) {
         this.writer = writer;
         this.remote = remote;
@@ -41,15 +45,25 @@ final class RepairQueue {
     void load(Consumer<List<DocumentKey>> then) {
         List<DocumentKey> batch = new ArrayList<>();
         isLoading = true;
+        int size = Math.min(batchSize, StoreThreshold.QUEUED_REPAIR_DOCUMENTS.intValue());
+        batchSize = 2 * size;
         writer.submit(
                 head -> {
-                    batch.addAll(head.repairs(remote, StoreThreshold.QUEUED_REPAIR_DOCUMENTS.intValue()));
+                    batch.addAll(head.repairs(remote, size));
                     return Change.NOTHING;
                 },
                 ignored -> {
                     isLoading = false;
+                    hasOverflowed |= SyncThreshold.FIRST_REPAIRS.observe(batch.size() == size);
                     then.accept(batch);
                 });
+    }
+
+    /** Stores repairs, which outlast the session. */
+    void store(List<DocumentKey> documents) {
+        if (!documents.isEmpty()) {
+            writer.submit(head -> head.addRepairs(remote, documents), ignored -> {});
+        }
     }
 
     boolean isLoading() {

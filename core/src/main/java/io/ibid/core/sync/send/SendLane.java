@@ -11,6 +11,7 @@ import io.ibid.core.sync.send.SendStream.Delivery;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,9 @@ final class SendLane {
     /** While a resumed lane rescans what an earlier session has sent: the checkpoint up to which the remote peer has staged that. */
     private Message.@Nullable Checkpoint stagedUpTo;
 
+    /** Up to here the stream holds all departures. Null until the unit has had a full page of HELD candidates. */
+    private Message.@Nullable ScanPosition checked;
+
     /** Tombstones of before this hour are not sent to a peer that starts with nothing, since it would purge them at once. */
     private long oldestTombstoneHour;
 
@@ -51,7 +55,7 @@ final class SendLane {
     SendLane(SendContext context, SendStream stream) {
         this.context = context;
         this.stream = stream;
-        this.candidates = new HeldInquiry.Candidates(context);
+        this.candidates = new HeldInquiry.Candidates(context, stream.expectsInterruption());
     }
 
     int number() {
@@ -97,6 +101,7 @@ final class SendLane {
             queue.clearSent();
         }
         stagedUpTo = null;
+        checked = null;
         if (since < commit) {
             seek(since, null);
         }
@@ -108,11 +113,15 @@ final class SendLane {
     /** Continues from where an earlier session was interrupted. */
     void resume(Message.BackfillOffer offer) {
         Message.Checkpoint checkpoint = offer.checkpoint();
-        if (subscriptions.areUnfiltered()) {
+        boolean isOfCut = checkpoint.document() == null && context.remote().resumesTransfers();
+        if (subscriptions.areUnfiltered() || isOfCut) {
             seek(checkpoint.commit(), checkpoint.document());
         } else {
-            // The earlier session's HELD candidates are lost. A rescan finds them, and sends nothing that is staged.
-            seek(subscriptions.since(), null);
+            // A rescan finds the HELD candidates that were not settled, and sends nothing that is staged.
+            checked = checkpoint.checked();
+            seek(
+                    checked == null ? subscriptions.since() : checked.commit(),
+                    checked == null ? null : checked.document());
             stagedUpTo = checkpoint;
         }
         offer.needed().forEach(this::enqueueNeeded);
@@ -139,6 +148,7 @@ final class SendLane {
         dropShortlist();
         isAtStart = false;
         oldestTombstoneHour = 0;
+        checked = null;
         if (queuedDocuments() == 0) {
             queue = null;
         } else {
@@ -214,6 +224,7 @@ final class SendLane {
         boolean isAtHead = !stream.isFull()
                 && appendQueued(snapshot)
                 && !subscriptions.isReconciling()
+                && checkpointDepartures(snapshot)
                 && scan(snapshot)
                 && queuedDocuments() == 0 // the scan queues departures once HELD was answered with a filter
                 && !stream.isFull();
@@ -231,7 +242,7 @@ final class SendLane {
     boolean isBlocked() {
         return !stream.maySend()
                 || (subscriptions.isReconciling() && queuedDocuments() == 0)
-                || candidates.isFull()
+                || (candidates.isFull() && !candidates.areSettled())
                 || (indexed != null && indexed.isWaiting());
     }
 
@@ -279,6 +290,30 @@ final class SendLane {
     private void appendOnce(DocumentKey key, Record record, Known base, Delivery delivery) {
         stream.append(key, record, base, delivery);
         queue().noteSent(key, record.commit());
+    }
+
+    /** Advances {@link #checked}, and reports it at the end of a page. The queue must be empty. Returns false while that report must wait. */
+    private boolean checkpointDepartures(Published snapshot) {
+        boolean endsPage = candidates.isFull();
+        if (!candidates.areSettled() || (!endsPage && checked == null)) {
+            return true;
+        }
+        DocumentKey reached = document;
+        if (reached != null && context.mayRead(reached) && context.remote().resumesTransfers()) {
+            checked = new Message.ScanPosition(commit, reached);
+            if (stagedUpTo != null && isStaged(commit, reached)) {
+                stream.checkpoint(stagedUpTo.commit(), Objects.requireNonNull(stagedUpTo.document()), checked);
+            } else {
+                stream.checkpoint(commit, reached, checked);
+            }
+            if (endsPage && !stream.sendCheckpoint(snapshot)) {
+                return false;
+            }
+        }
+        if (endsPage) {
+            candidates.nextPage();
+        }
+        return true;
     }
 
     /** Scans on from the position. Returns whether the scan has reached the snapshot's commit. */
@@ -345,8 +380,8 @@ final class SendLane {
                 }
                 seek(entry.commit(), entry.key());
                 // A checkpoint names its document to the remote peer.
-                if (!isStaged(entry) && context.mayRead(entry.key())) {
-                    stream.checkpoint(entry.commit(), entry.key());
+                if (!isStaged(entry.commit(), entry.key()) && context.mayRead(entry.key())) {
+                    stream.checkpoint(entry.commit(), entry.key(), checked);
                 }
             }
         }
@@ -396,7 +431,7 @@ final class SendLane {
             }
         } else if (base == 0 && record.isTombstone() && record.tombstoneHour() < oldestTombstoneHour) {
             context.statistics().countWithheldBySubscription(1);
-        } else if (entry.commit() > base && !isStaged(entry)) {
+        } else if (entry.commit() > base && !isStaged(entry.commit(), entry.key())) {
             stream.append(key, record, guessKnown(key, base), Delivery.DIGEST_IF_LAZY);
             if (SyncThreshold.TRACKED_DOCUMENT_BYTES.isExceededBy(record.sizeBytes())) {
                 // Sent whole after each change, a document that changes faster than it travels would keep the unit open
@@ -415,14 +450,12 @@ final class SendLane {
         return queue != null && queue.mayHaveArrived(key) ? Known.NOTHING : new Known.ByCommit(base);
     }
 
-    private boolean isStaged(ChangeEntry entry) {
-        if (stagedUpTo == null || entry.commit() > stagedUpTo.commit()) {
+    private boolean isStaged(long changedAt, DocumentKey key) {
+        if (stagedUpTo == null || changedAt > stagedUpTo.commit()) {
             return false;
         }
         DocumentKey last = stagedUpTo.document();
-        return entry.commit() < stagedUpTo.commit()
-                || last == null
-                || entry.key().compareTo(last) <= 0;
+        return changedAt < stagedUpTo.commit() || last == null || key.compareTo(last) <= 0;
     }
 
     @Override

@@ -282,11 +282,19 @@ final class SendReconciliation {
         }
         run.transitionTo(Phase.LOOKING_UP);
         Published snapshot = context.published();
+        List<Message.NeededDocument> missing = new ArrayList<>();
+        Runnable release = () -> {
+            snapshot.close();
+            if (run.subscription.isComplete()) { // even if the session has ended: the next round is a day away
+                context.repairs()
+                        .store(missing.stream().map(Message.NeededDocument::key).toList());
+            }
+        };
         offload(
                 run,
-                () -> lookUp(run, snapshot),
-                snapshot::close,
-                missing -> finish(run.subscription, run.commit, missing));
+                () -> missing.addAll(lookUp(run, snapshot)),
+                release,
+                found -> finish(run.subscription, run.commit, missing));
     }
 
     /** Runs off the loop. Returns the wanted documents of which we have changes that the remote peer lacks. */
@@ -313,8 +321,14 @@ final class SendReconciliation {
     private void finish(RemoteSubscription subscription, long commit, List<Message.NeededDocument> missing) {
         current = null;
         SendLane lane = lanes.of(subscription);
-        missing.forEach(lane::enqueueNeeded);
-        if (!subscription.isComplete()) {
+        if (subscription.isComplete()) {
+            for (Message.NeededDocument document : missing) {
+                if (context.repairs().add(document.key())) {
+                    lanes.live().enqueueNeeded(document);
+                }
+            }
+        } else {
+            missing.forEach(lane::enqueueNeeded);
             lane.finishReconciliation(subscription, commit);
         }
         pump.wake();

@@ -7,6 +7,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.relay.Handover;
 import io.ibid.core.settings.SyncScope;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
@@ -14,7 +15,7 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.peer.Access;
 import io.ibid.core.sync.peer.RemotePeer;
-import io.ibid.core.sync.send.EntryBuffer.ScanPosition;
+import io.ibid.core.sync.send.EntryBuffer.ScanProgress;
 import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
@@ -138,10 +139,41 @@ final class SendStream {
         }
         if (offer.sendsStored()) {
             write(record, base, isDigest, offer.signedForm() == null ? offer.signature() : Handover.UNSIGNED);
+            if (record.isTombstone() && handover.isForbidden(record.key())) {
+                onForbiddenDeletion(record);
+            }
         } else if (offer.signedForm() == null) {
             context.tags().include(record.key().collection()); // so that a wider login sends the document after all
             context.statistics().countUnsigned(record.key());
             context.setAside().clearUnlessRetained(record.key());
+        }
+    }
+
+    /**
+     * A receiver ignores the forbidden deletion of a document that it lacks, although a neighbour may bring that document later. So a wider login
+     * sends the tombstone again. And a deletion that earlier rights may have permitted must stay undelivered, so its digest follows, which a
+     * server does refuse.
+     */
+    private void onForbiddenDeletion(Record tombstone) {
+        context.tags().include(tombstone.key().collection());
+        if (context.remote().isServer()
+                && context.setAside().mayBeUndelivered(tombstone)
+                && precedesPresentRights(tombstone)) {
+            writeDigest(tombstone, tombstone.vv());
+        }
+    }
+
+    private boolean precedesPresentRights(Record record) {
+        try (Published snapshot = context.published()) {
+            LoginTable.User stored = LoginTable.present(snapshot.image());
+            boolean isLoginPending = stored != null
+                    && !stored.permissions()
+                            .equals(context.access()
+                                    .login()
+                                    .grant()
+                                    .permissions()
+                                    .toValue());
+            return isLoginPending || record.vv().maxHlc() <= LoginTable.rightsSinceHlc(snapshot.image());
         }
     }
 
@@ -244,10 +276,29 @@ final class SendStream {
      * Records that the stream holds all that the scan must send up to this document of the commit. The CHUNK that sends the last of those
      * bytes reports the checkpoint, so the remote peer can resume there if the link breaks.
      */
-    void checkpoint(long commit, DocumentKey document) {
+    void checkpoint(long commit, DocumentKey document, Message.@Nullable ScanPosition checked) {
         if (!isLive() || context.remote().resumesTransfers()) {
-            buffer.checkpoint(new ScanPosition(commit, document));
+            buffer.checkpoint(new ScanProgress(commit, document, checked));
         }
+    }
+
+    /** Flushes, and reports the last checkpoint in an empty CHUNK. Returns false if that must wait. */
+    boolean sendCheckpoint(Published snapshot) {
+        if (!flush(snapshot)) {
+            return false;
+        }
+        Message.Checkpoint checkpoint = takeCheckpoint(snapshot);
+        if (checkpoint != null) {
+            context.session()
+                    .send(new Message.Chunk(
+                            number, ++sentChunks, snapshot.commitId(), tagChanges.get(), 0, List.of(), checkpoint));
+        }
+        return true;
+    }
+
+    /** Whether the link may not last, and the remote peer can resume the lane. */
+    boolean expectsInterruption() {
+        return isCatchingUp && context.remote().resumesTransfers();
     }
 
     /** The remote peer has put entries of an earlier session on the lane. They are in flight until an ACK, and need a CUT. */
@@ -262,7 +313,7 @@ final class SendStream {
     }
 
     private Message.@Nullable Checkpoint takeCheckpoint(Published snapshot) {
-        ScanPosition last = buffer.takeCheckpoint();
+        ScanProgress last = buffer.takeCheckpoint();
         if (last == null) {
             return null;
         }
@@ -271,7 +322,8 @@ final class SendStream {
                 last.commit(),
                 last.document(),
                 readAt,
-                snapshot.chainTail(readAt).orElseThrow());
+                snapshot.chainTail(readAt).orElseThrow(),
+                last.checked());
     }
 
     // ---- flow control

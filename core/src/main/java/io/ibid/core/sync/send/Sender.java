@@ -567,7 +567,7 @@ public final class Sender {
                     surplus.stream().filter(key -> !isInBacklog(key, snapshot)).toList();
         }
         if (!documents.isEmpty()) {
-            host.writer().submit(head -> head.addRepairs(remote.storeId(), documents), ignored -> {});
+            context.repairs().store(documents);
             documents.forEach(this::enqueueRepair);
             pump.wake();
         }

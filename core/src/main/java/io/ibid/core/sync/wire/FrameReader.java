@@ -274,8 +274,16 @@ public final class FrameReader {
     private Message.BackfillOffer interruptedBackfill() {
         List<Long> queries = numbers();
         long commit = unsigned();
-        DocumentKey document = flag() ? dictionaries().document(in).key() : null;
-        Message.Checkpoint checkpoint = new Message.Checkpoint(commit, document, unsigned(), in.fixed32());
+        int flags = in.varint(MessageType.OFFER_DOCUMENT | MessageType.OFFER_CHECKED);
+        DocumentKey document = (flags & MessageType.OFFER_DOCUMENT) != 0
+                ? dictionaries().document(in).key()
+                : null;
+        Message.Checkpoint checkpoint = new Message.Checkpoint(
+                commit,
+                document,
+                unsigned(),
+                in.fixed32(),
+                (flags & MessageType.OFFER_CHECKED) != 0 ? positionBefore(commit) : null);
         return new Message.BackfillOffer(queries, checkpoint, tags(true), needed());
     }
 
@@ -305,12 +313,16 @@ public final class FrameReader {
         int flags = in.varint(MessageType.LANE_MASK
                 | MessageType.HAS_TAGS
                 | MessageType.CHUNK_READ_AT
-                | MessageType.CHUNK_CHECKPOINT);
+                | MessageType.CHUNK_CHECKPOINT
+                | MessageType.CHUNK_CHECKED);
+        if ((flags & (MessageType.CHUNK_CHECKPOINT | MessageType.CHUNK_CHECKED)) == MessageType.CHUNK_CHECKED) {
+            throw new ProtocolException("CHUNK with a checked position but no checkpoint");
+        }
         if ((flags & MessageType.CHUNK_READ_AT) != 0) {
             previousCommit += in.zigzag();
         }
         SortedMap<String, Long> tags = tags((flags & MessageType.HAS_TAGS) != 0);
-        Message.Checkpoint checkpoint = (flags & MessageType.CHUNK_CHECKPOINT) != 0 ? checkpoint() : null;
+        Message.Checkpoint checkpoint = (flags & MessageType.CHUNK_CHECKPOINT) != 0 ? checkpoint(flags) : null;
         ByteReader bytes = in.slice(in.count(1));
         int length = bytes.remaining();
         int lane = flags & MessageType.LANE_MASK;
@@ -347,17 +359,28 @@ public final class FrameReader {
         }
     }
 
-    /** Removes and returns the bytes of the entries that have arrived only in part, once the session has ended. */
-    public List<byte[]> takePartialEntries() {
+    /** Copies the bytes of the entries that have arrived only in part. */
+    public List<byte[]> copyPartialEntries() {
         return lanes.from(0).stream()
                 .filter(LaneReader::isInsideEntry)
-                .map(LaneReader::takePartial)
+                .map(LaneReader::copyPartial)
                 .toList();
     }
 
-    private Message.Checkpoint checkpoint() {
-        long commit = requireUnsigned(previousCommit - unsigned());
-        return new Message.Checkpoint(commit, dictionaries().document(in).key(), previousCommit, in.fixed32());
+    private Message.Checkpoint checkpoint(int flags) {
+        Message.ScanPosition sent = positionBefore(previousCommit);
+        return new Message.Checkpoint(
+                sent.commit(),
+                sent.document(),
+                previousCommit,
+                in.fixed32(),
+                (flags & MessageType.CHUNK_CHECKED) != 0 ? positionBefore(sent.commit()) : null);
+    }
+
+    private Message.ScanPosition positionBefore(long commit) {
+        return new Message.ScanPosition(
+                requireUnsigned(commit - unsigned()),
+                dictionaries().document(in).key());
     }
 
     private Message cut() {

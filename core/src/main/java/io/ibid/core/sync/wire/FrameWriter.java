@@ -228,11 +228,14 @@ public final class FrameWriter {
     private void interruptedBackfill(Message.BackfillOffer backfill) {
         numbers(backfill.queries());
         Message.Checkpoint checkpoint = backfill.checkpoint();
-        out.varint(checkpoint.commit()).u8(checkpoint.document() == null ? 0 : 1);
+        out.varint(checkpoint.commit())
+                .u8((checkpoint.document() == null ? 0 : MessageType.OFFER_DOCUMENT)
+                        | (checkpoint.checked() == null ? 0 : MessageType.OFFER_CHECKED));
         if (checkpoint.document() != null) {
             dictionaries().document(out, checkpoint.document());
         }
         out.varint(checkpoint.readAt()).fixed32(checkpoint.chain());
+        checked(checkpoint);
         if (backfill.tags().isEmpty()) {
             out.varint(0);
         } else {
@@ -257,7 +260,8 @@ public final class FrameWriter {
         out.u8(m.lane()
                 | (m.tags().isEmpty() ? 0 : MessageType.HAS_TAGS)
                 | (hasReadAt ? MessageType.CHUNK_READ_AT : 0)
-                | (checkpoint == null ? 0 : MessageType.CHUNK_CHECKPOINT));
+                | (checkpoint == null ? 0 : MessageType.CHUNK_CHECKPOINT)
+                | (checkpoint == null || checkpoint.checked() == null ? 0 : MessageType.CHUNK_CHECKED));
         if (hasReadAt) {
             out.zigzag(m.readAt() - previousCommit);
             previousCommit = m.readAt();
@@ -267,8 +271,16 @@ public final class FrameWriter {
             out.varint(m.readAt() - checkpoint.commit());
             dictionaries().document(out, checkpoint.document());
             out.fixed32(checkpoint.chain());
+            checked(checkpoint);
         }
         out.blob(lane(m.lane()).take(m.length()));
+    }
+
+    private void checked(Message.Checkpoint checkpoint) {
+        Message.ScanPosition checked = checkpoint.checked();
+        if (checked != null) {
+            dictionaries().document(out.varint(checkpoint.commit() - checked.commit()), checked.document());
+        }
     }
 
     private void cut(Message.Cut m) {

@@ -32,11 +32,8 @@ final class LaneReader {
         return sequence;
     }
 
-    byte[] takePartial() {
-        byte[] taken = Arrays.copyOf(partial, partialLength);
-        partial = new byte[0];
-        partialLength = 0;
-        return taken;
+    byte[] copyPartial() {
+        return Arrays.copyOf(partial, partialLength);
     }
 
     void expectPiece() {

@@ -159,8 +159,21 @@ public sealed interface Message {
      * @param document null if the whole commit was sent
      * @param readAt the commit of the snapshot that the lane last read
      * @param chain the first bytes of the commit chain at {@code readAt}
+     * @param checked up to here the lane has also sent the documents that left its queries; null if that is not stated
      */
-    record Checkpoint(long commit, @Nullable DocumentKey document, long readAt, int chain) {}
+    record Checkpoint(
+            long commit,
+            @Nullable DocumentKey document,
+            long readAt,
+            int chain,
+            @Nullable ScanPosition checked) {
+        public Checkpoint(long commit, @Nullable DocumentKey document, long readAt, int chain) {
+            this(commit, document, readAt, chain, null);
+        }
+    }
+
+    /** A lane's scan has passed this document of this commit. */
+    record ScanPosition(long commit, DocumentKey document) {}
 
     /**
      * An interrupted lane whose staged part the receiver has kept.

@@ -16,6 +16,7 @@ import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.store.Writer;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SyncConfig;
@@ -57,6 +58,7 @@ class ReceiverRegistryTest {
                     new MemoryStorage(),
                     memory),
             SyncConfig.of("t", PEER, false),
+            recording(Writer.class, "writer"),
             new TokenCache(),
             progressive);
     private final SessionContext older = recording(SessionContext.class, "older");

@@ -10,7 +10,7 @@ import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.store.record.DocumentKey;
-import io.ibid.core.sync.send.EntryBuffer.ScanPosition;
+import io.ibid.core.sync.send.EntryBuffer.ScanProgress;
 import io.ibid.core.sync.wire.ContentHash;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
@@ -49,7 +49,7 @@ class EntryBufferTest {
     private void scan(String... ids) {
         for (String id : ids) {
             buffer.append(key(id), DELTA, UNSIGNED);
-            buffer.checkpoint(new ScanPosition(1, key(id)));
+            buffer.checkpoint(new ScanProgress(1, key(id), null));
         }
     }
 
@@ -60,7 +60,7 @@ class EntryBufferTest {
         scan("a", "b", "c");
         assertThat(buffer.hasReference()).isFalse();
         buffer.onTaken(buffer.sendableBytes() - 1);
-        assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanPosition(1, key("b")));
+        assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanProgress(1, key("b"), null));
     }
 
     @Test
@@ -68,10 +68,10 @@ class EntryBufferTest {
         offer("b", "c");
         scan("a", "b", "c");
         buffer.onTaken(buffer.sendableBytes());
-        assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanPosition(1, key("a")));
+        assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanProgress(1, key("a"), null));
         assertThat(buffer.isEmpty()).isFalse();
         assertThat(buffer.takeReference().isPiece()).isFalse();
-        assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanPosition(1, key("c")));
+        assertThat(buffer.takeCheckpoint()).isEqualTo(new ScanProgress(1, key("c"), null));
         assertThat(buffer.isEmpty()).isTrue();
     }
 

@@ -3,8 +3,12 @@ package io.ibid.core.sync.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HexFormat;
@@ -87,5 +91,29 @@ class ReuseTest {
         writer.add(new Message.Staged(List.of(new Message.Run(3, 0, new ContentHash(1, 2))), List.of()));
         assertThatThrownBy(() -> FrameTest.read(FrameTest.greeted(), writer.take()))
                 .hasMessageContaining("a run of no entries");
+    }
+
+    @Test
+    void the_bytes_of_a_checked_position_are_fixed() {
+        Message.ScanPosition checked = new Message.ScanPosition(3, new DocumentKey("c", DocumentId.of(Value.of("a"))));
+        Message.Checkpoint checkpoint =
+                new Message.Checkpoint(5, new DocumentKey("c", DocumentId.of(Value.of("b"))), 9, 7, checked);
+        List<Message> messages = List.of(
+                new Message.Chunk(1, 1, 9, Message.NO_TAGS, 0, List.of(), checkpoint),
+                new Message.Resume(
+                        StoreId.of(new byte[StoreId.LENGTH]),
+                        1,
+                        2,
+                        List.of(),
+                        Message.NO_TAGS,
+                        List.of(),
+                        List.of(new Message.BackfillOffer(List.of(1L), checkpoint, Message.NO_TAGS, List.of()))));
+        FrameWriter writer = FrameTest.greeting();
+        messages.forEach(writer::add);
+        byte[] frame = writer.take();
+        assertThat(FrameTest.read(FrameTest.greeted(), frame)).isEqualTo(messages);
+        assertThat(HexFormat.of().formatHex(frame))
+                .isEqualTo(
+                        "00100871911304000001630261620000000702000102616100030900000000000000000000000000000000010000000200010101050301090000000702020000");
     }
 }

@@ -1,0 +1,75 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The row that describes changes which a device has received, has not applied yet, and keeps over a restart. Their blocks have a row each.
+ *
+ * @param isPartialEntry whether its one block is the beginning of an entry
+ */
+@SuppressWarnings("ArrayRecordComponent")
+public record SavedSegment(long id, StoreId sender, byte[] peerKey, boolean isPartialEntry, int blocks, long bytes) {
+    /** @throws MalformedException if the row is invalid */
+    public static SavedSegment read(byte[] key, byte[] value) {
+        ByteReader in = afterCommit(value);
+        SavedSegment segment = new SavedSegment(
+                idOf(key),
+                StoreId.of(in.bytes(StoreId.LENGTH)),
+                in.bytes(StoreIdentity.KEY_LENGTH),
+                in.varint(1) == 1,
+                in.varint(1 << 24),
+                in.varint(Integer.MAX_VALUE));
+        in.expectEnd();
+        return segment;
+    }
+
+    /** The segment that the key of a segment or of a block names. */
+    public static long idOf(byte[] key) {
+        return new ByteReader(key, 2, key.length).fixed64();
+    }
+
+    public static byte[] readBlock(Snapshot snapshot, long id, int number) {
+        ByteReader in = afterCommit(Objects.requireNonNull(
+                snapshot.get(Keys.savedBlock(id, number)), "a saved block is missing in the store"));
+        return in.bytes(in.remaining());
+    }
+
+    private static ByteReader afterCommit(byte[] value) {
+        ByteReader in = new ByteReader(value);
+        in.varint();
+        return in;
+    }
+
+    /** The writes that store this segment with these blocks. */
+    public List<SidePut> puts(IntFunction<byte[]> block) {
+        ByteWriter row = new ByteWriter()
+                .bytes(sender.bytes())
+                .bytes(peerKey)
+                .u8(isPartialEntry ? 1 : 0)
+                .varint(blocks)
+                .varint(bytes);
+        List<SidePut> puts = new ArrayList<>(List.of(new SidePut(Keys.savedSegment(id), row.toByteArray())));
+        for (int number = 0; number < blocks; number++) {
+            puts.add(new SidePut(Keys.savedBlock(id, number), block.apply(number)));
+        }
+        return puts;
+    }
+
+    public static List<SidePut> removals(long id, int blocks) {
+        return Stream.concat(
+                        Stream.of(Keys.savedSegment(id)),
+                        IntStream.range(0, blocks).mapToObj(number -> Keys.savedBlock(id, number)))
+                .map(key -> new SidePut(key, null))
+                .toList();
+    }
+}

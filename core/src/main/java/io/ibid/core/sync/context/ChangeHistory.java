@@ -1,0 +1,65 @@
+package io.ibid.core.sync.context;
+
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.Arrays;
+
+/**
+ * Remembers which commits of this process have changed a document, while the store knows only the last. So a refused change does not keep
+ * earlier commits from counting as synced. Documents are known by a hash, and every doubt gives an earlier commit. Loop only.
+ */
+public final class ChangeHistory {
+    /** The hash of a large commit, which may have changed any document. */
+    private static final int ANY = 0;
+
+    private long[] commits = {};
+    private int[] hashes = {};
+    private int size;
+
+    /** The history is complete after this commit. */
+    private long from;
+
+    void add(Commit commit) {
+
+        if (commit.isLarge()) {
+            add(commit.id(), ANY);
+        } else {
+            commit.touched().forEach(touch -> add(commit.id(), hash(touch.key())));
+        }
+    }
+
+    /** The commits up to this one are unknown. */
+    void restartAfter(long commit) {
+        from = commit;
+        size = 0;
+    }
+
+    private void add(long commit, int hash) {
+        if (size == commits.length) {
+            int dropped = SyncThreshold.CHANGE_HISTORY_ENTRIES.isReachedBy(size) ? size / 2 : 0;
+            from = dropped == 0 ? from : commits[dropped - 1];
+            size -= dropped;
+            commits = Arrays.copyOfRange(commits, dropped, dropped + Math.max(2, 2 * size));
+            hashes = Arrays.copyOfRange(hashes, dropped, dropped + commits.length);
+        }
+        commits[size] = commit;
+        hashes[size++] = hash;
+    }
+
+    private static int hash(DocumentKey key) {
+        return 31 * key.collection().hashCode() + Arrays.hashCode(key.id().bytes());
+    }
+
+    /** The last commit before the document's first change after this commit; the commit itself if the history does not tell. */
+    public long unchangedUpTo(DocumentKey key, long commit) {
+        int hash = hash(key);
+        long unchanged = commit;
+        for (int i = size - 1; commit >= from && i >= 0 && commits[i] > commit; i--) {
+            if (hashes[i] == hash || hashes[i] == ANY) {
+                unchanged = commits[i] - 1;
+            }
+        }
+        return unchanged;
+    }
+}

@@ -1,0 +1,159 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.Timers;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.image.SavedSegment;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Copies the staged changes of a slow or interrupted transfer into the store, so that a device which is killed again and again still gets the
+ * unit. The next process offers them as {@link ReusableSegments}, which are valid whatever has happened meanwhile. The pause between two saves
+ * doubles, and each has a limit, so a fast transfer writes little twice. A server saves nothing: its store is replicated, and has a quota. One
+ * session; loop only.
+ */
+final class StagingSaver {
+    private static final Logger log = Logs.of(StagingSaver.class);
+    private static final long PAUSE_MS_MAX = 60_000;
+
+    private final ReceiveContext context;
+    private final Supplier<List<Segment>> staged;
+
+    /** The partial entries of the last save. They stay in the store until their longer successors are there. */
+    private List<Segment> partialEntries = List.of();
+
+    /** 0 until the transfer's first save. */
+    private long pauseMs;
+
+    private Timers.@Nullable Timer timer;
+
+    /** @param staged shares all that the session has staged */
+    StagingSaver(ReceiveContext context, Supplier<List<Segment>> staged) {
+        this.context = context;
+        this.staged = staged;
+    }
+
+    boolean isEnabled() {
+        return !context.config().isServer() && context.remote().resumesTransfers();
+    }
+
+    /** The session continues a transfer of these segments. */
+    void resume(List<Segment> segments) {
+        partialEntries = sharePartialEntries(segments);
+    }
+
+    private static List<Segment> sharePartialEntries(List<Segment> segments) {
+        return segments.stream()
+                .filter(Segment::isPartialEntry)
+                .map(Segment::share)
+                .toList();
+    }
+
+    /** Changes have arrived. */
+    void onStaged() {
+        if (timer == null && isEnabled() && !context.session().isEnded()) {
+            long delayMs = Math.max(pauseMs, SyncThreshold.STAGING_SAVE_MS.startTimer());
+            timer = context.env()
+                    .timers()
+                    .after(
+                            delayMs,
+                            () -> context.session().event(() -> {
+                                SyncThreshold.STAGING_SAVE_MS.expired();
+                                timer = null;
+                                pauseMs = Math.min(2 * delayMs, PAUSE_MS_MAX);
+                                save(staged.get());
+                            }));
+        }
+    }
+
+    /** The transfer has ended. */
+    void reset() {
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+        pauseMs = 0;
+        partialEntries.forEach(Segment::discard);
+        partialEntries = List.of();
+    }
+
+    /** The session has ended, and leaves these segments to the next. */
+    void close(List<Segment> left) {
+        if (isEnabled() && !left.isEmpty()) {
+            save(left.stream().map(Segment::share).toList());
+        }
+        reset();
+    }
+
+    /** Saves the first unsaved segments, and discards all. */
+    private void save(List<Segment> segments) {
+        List<Segment> superseded = partialEntries;
+        partialEntries = sharePartialEntries(segments);
+        Runnable write = () -> write(pickUnsaved(segments), () -> {
+            segments.forEach(Segment::discard);
+            superseded.forEach(Segment::discard);
+        });
+        if (Segment.areFlushed(segments)) {
+            write.run();
+        } else {
+            context.registry().staging().write(new Batch(), afterEarlierWrites -> write.run());
+        }
+    }
+
+    private static List<Segment> pickUnsaved(List<Segment> segments) {
+        List<Segment> picked = new ArrayList<>();
+        long bytes = 0;
+        for (Segment segment : segments) {
+            if (!segment.blocks().isSaved()
+                    && Segment.areFlushed(List.of(segment))
+                    && !SyncThreshold.STAGING_SAVE_BYTES.isExceededBy(bytes)) {
+                picked.add(segment);
+                bytes += segment.bytes();
+            }
+        }
+        return picked;
+    }
+
+    private void write(List<Segment> segments, Runnable done) {
+        if (segments.isEmpty()) {
+            done.run();
+            return;
+        }
+        // Whatever the outcome, the rows may exist, and must be removed with the segment.
+        segments.forEach(segment -> segment.blocks().markSaved());
+        context.host()
+                .writer()
+                .submit(
+                        head -> head.beside(segments.stream()
+                                .flatMap(segment -> rowsOf(segment).stream())
+                                .toList()),
+                        decided -> {
+                            if (decided instanceof Decided.Failed(Throwable cause)) {
+                                log.debug(
+                                        "Saving staged changes failed, so a restart would receive them again: {}",
+                                        cause.getMessage());
+                            }
+                            done.run();
+                        });
+    }
+
+    /** Off the loop. */
+    private List<SidePut> rowsOf(Segment segment) {
+        Blocks blocks = segment.blocks();
+        return new SavedSegment(
+                        blocks.id(),
+                        context.sender(),
+                        context.remote().peerKey().bytes(),
+                        segment.isPartialEntry(),
+                        blocks.size(),
+                        blocks.bytes())
+                .puts(blocks::read);
+    }
+}
