@@ -11,6 +11,7 @@ import io.ibid.peer.runtime.folder.Conversion;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.KeyChange;
+import io.ibid.peer.runtime.folder.RestoreStaging;
 import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.FileErrors;
@@ -90,6 +91,11 @@ public final class ConvertCommand implements Callable<Integer> {
         if (folders.isEmpty()) {
             throw CommandFailure.failure(
                     "there is no database " + (databaseId == null ? "" : databaseId + " ") + "in " + data);
+        }
+        Path unfinished = data.resolve(RestoreStaging.FOLDER);
+        if (newKey != null && Files.exists(unfinished)) {
+            throw CommandFailure.failure(
+                    unfinished + " holds an unfinished restore, which would not get the key; complete or delete it");
         }
         for (Path folder : folders) {
             String id = DatabaseDirectory.databaseIdOf(folder);

@@ -4,6 +4,7 @@ import io.ibid.cluster.control.ControlRecord.Create;
 import io.ibid.cluster.control.ControlState;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.peer.runtime.folder.ReplicaFolder.Marker;
 import java.io.IOException;
@@ -40,6 +41,15 @@ record DataFolder(NodeOptions options) {
                             + clusterId + "; use the key file of the other servers, or another data folder");
         }
         return marker;
+    }
+
+    /** Rejects a wrong or missing encryption key before the server waits for Kafka, or creates anything there. */
+    void checkEncryptionKey() {
+        if (DatabaseDirectory.hasStore(main())) {
+            try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options.main())) {
+                DatabaseDirectory.cipherOf(options.main());
+            }
+        }
     }
 
     /** See {@link ReplicaFolder#prepare}. */

@@ -32,6 +32,7 @@ final class Startup {
         this.options = options;
         this.data = new DataFolder(options);
         this.marker = data.mainMarker();
+        data.checkEncryptionKey();
     }
 
     /** Whether this server was in the cluster before. It then outlasts an outage of Kafka, while a new one more likely has a wrong address. */

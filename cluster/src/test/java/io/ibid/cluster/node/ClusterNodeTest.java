@@ -2,6 +2,7 @@ package io.ibid.cluster.node;
 
 import static io.ibid.cluster.node.TestCluster.OPERATOR_KEY;
 import static io.ibid.cluster.node.TestCluster.rows;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,16 +10,23 @@ import io.ibid.cluster.ClusterKey;
 import io.ibid.cluster.KafkaSettings;
 import io.ibid.cluster.TestKafka;
 import io.ibid.cluster.node.TestCluster.Node;
+import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.attachment.HeldContent;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.transport.tls.Pem;
+import io.ibid.testkit.Planted;
 import io.ibid.testkit.Wait;
+import java.io.ByteArrayInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -101,6 +109,39 @@ class ClusterNodeTest {
         assertThat(listenerAuthority(returned)).isEqualTo(rotated.get("certificate"));
         b.stop();
         assertThat(returned.json("GET", authority, "")).isEqualTo(retired);
+    }
+
+    @Test
+    void an_encrypted_server_joins_and_each_replica_has_its_own_key() {
+        String secret = "planted-secret";
+        NodeOptions first = encrypted("a");
+        String photo;
+        try (OpenDatabase single = OpenDatabase.open(first.main());
+                HeldContent content = single.attachments()
+                        .add(new ByteArrayInputStream(secret.repeat(21_000).getBytes(UTF_8)))) {
+            photo = content.id().toString();
+        }
+        Node a = cluster.start(first, TestCluster.OPERATOR_KEY);
+        a.create("shop");
+        a.put("shop", secret);
+        Node b = cluster.start(encrypted("b"), TestCluster.OPERATOR_KEY);
+        a.stop();
+        assertThat(b.ids("shop")).containsExactly(secret);
+        assertThat(b.call("GET", "/api/v5/attachments/" + photo, "").body()).isEqualTo(secret.repeat(21_000));
+        assertThat(b.call("GET", "/api/v5/backup", "").body())
+                .contains("ibid_encryption", "shop/store", "ibid backup sha256");
+        for (String server : List.of("a", "b")) {
+            assertThat(Planted.filesWith(root.resolve(server), secret, photo, "PRIVATE KEY"))
+                    .isEmpty();
+        }
+        assertThatThrownBy(() -> cluster.start("a")).hasMessageContaining("--encryption-key");
+    }
+
+    private NodeOptions encrypted(String name) {
+        DatabaseOptions main =
+                cluster.options(name, "demo").main().encryptedWith(new EncryptionKey(EncryptionKey.randomBytes(32)));
+        ObjectStoreSettings objects = ObjectStoreSettings.folder(root.resolve("objects"), Duration.ofMinutes(10));
+        return new NodeOptions(cluster.kafka, cluster.key, main, name, objects, NodeOptions.Upstream.NONE);
     }
 
     private static Value listenerAuthority(Node node) {

@@ -3,6 +3,8 @@ package io.ibid.core.attachment;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.store.image.BlobTable;
@@ -73,8 +75,15 @@ class PartialDownloadTest {
         assertThat(open().present.stream()).containsExactly(0, 2, 3, 4);
     }
 
+    @Test
+    void a_chunk_that_does_not_decrypt_is_fetched_again() {
+        file.brokenSealAt = CHUNK;
+        assertThat(open().present.stream()).containsExactly(0, 2, 3, 4);
+    }
+
     private static final class MemoryFile implements Blobs.Partial {
         byte[] bytes;
+        long brokenSealAt = -1;
 
         @Override
         public long length() {
@@ -83,6 +92,9 @@ class PartialDownloadTest {
 
         @Override
         public int read(long position, byte[] into, int at, int length) {
+            if (position == brokenSealAt) {
+                throw new IbidException(ErrorCode.STORE_CORRUPT, "altered");
+            }
             System.arraycopy(bytes, (int) position, into, at, length);
             return length;
         }

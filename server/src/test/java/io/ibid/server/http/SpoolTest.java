@@ -23,10 +23,15 @@ final class SpoolTest {
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 1023, 1024, 1025, 4095, 4096, 4097, 8192, 100_000})
     void gives_back_what_was_written(int size) throws IOException {
+        assertGivesBack(size, false);
+        assertGivesBack(size, true);
+    }
+
+    private void assertGivesBack(int size, boolean isEncrypted) throws IOException {
         Random random = new Random(size);
         byte[] written = new byte[size];
         random.nextBytes(written);
-        try (Spool spool = new Spool(directory, 4096, false)) {
+        try (Spool spool = new Spool(directory, 4096, isEncrypted)) {
             for (int at = 0; at < size; ) {
                 int count = Math.min(size - at, 1 + random.nextInt(3000));
                 spool.write(written, at, count);

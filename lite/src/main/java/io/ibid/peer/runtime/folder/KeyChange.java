@@ -61,12 +61,12 @@ public final class KeyChange {
 
     public static Outcome decrypt(DatabaseOptions options) {
         return locked(options, change -> {
-            boolean isEncrypted = FormatMarker.isEncrypted(change.folder);
-            if (isEncrypted) {
-                change.rewrite(DatabaseDirectory.cipherOf(options), null);
+            if (!FormatMarker.isEncrypted(change.folder)) {
+                return Outcome.UNCHANGED;
             }
-            Files.deleteIfExists(change.folder.resolve(DataKeyFile.FILE));
-            return isEncrypted ? Outcome.DECRYPTED : Outcome.UNCHANGED;
+            change.rewrite(DatabaseDirectory.cipherOf(options), null);
+            Files.delete(change.folder.resolve(DataKeyFile.FILE));
+            return Outcome.DECRYPTED;
         });
     }
 

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * the marker only completes the renames. The first database, which lists a server's others, is renamed last.
  */
 public final class RestoreStaging implements AutoCloseable {
+    public static final String FOLDER = ".ibid_restore";
+
     private final Path dataFolder;
     private final Path root;
     private final Path databases;
@@ -39,7 +41,7 @@ public final class RestoreStaging implements AutoCloseable {
      */
     public RestoreStaging(Path dataFolder, String backupId, List<String> databaseIds) {
         this.dataFolder = dataFolder.toAbsolutePath().normalize();
-        this.root = this.dataFolder.resolve(".ibid_restore");
+        this.root = this.dataFolder.resolve(FOLDER);
         this.databases = root.resolve("databases");
         this.marker = root.resolve("verified");
         this.backupId = backupId.getBytes(US_ASCII);

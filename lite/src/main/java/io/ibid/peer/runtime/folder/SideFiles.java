@@ -1,7 +1,9 @@
 package io.ibid.peer.runtime.folder;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.file.Damage;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.encryption.BrokenSealException;
@@ -22,9 +24,11 @@ import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.GZIPOutputStream;
+import org.slf4j.Logger;
 
 /** The files of a locked folder besides its store and attachments: keys and hints, which are sealed whole, and logs, which are sealed by line. */
 public record SideFiles(Path folder, DataCipher cipher) {
+    private static final Logger LOG = Logs.of(SideFiles.class);
     private static final List<String> FOLDERS = List.of("ditto_auth", "ditto_system_info", LogRouter.FOLDER);
 
     /** The names that Ibid writes. A user's own files in these folders are not sealed. */
@@ -59,6 +63,12 @@ public record SideFiles(Path folder, DataCipher cipher) {
 
     /** Stages a copy of each file under another cipher. */
     void stage(FolderUpdate update, DataCipher to) throws IOException {
+        List<Path> damaged = damaged();
+        if (!damaged.isEmpty()) {
+            throw new IbidException(
+                    ErrorCode.STORE_CORRUPT,
+                    "the file " + damaged.getFirst() + " is damaged or was altered" + Damage.REMEDY);
+        }
         for (String name : FOLDERS) {
             Path staged = update.stage(name);
             for (Path file : filesIn(name)) {
@@ -71,7 +81,9 @@ public record SideFiles(Path folder, DataCipher cipher) {
                 } else if (isSealed(file)) {
                     to.writeFile(copy, cipher.readFile(file));
                 } else if (!FolderResidence.isMark(file)) {
-                    throw new IOException(file + " is not a file of Ibid; move it out of the folder");
+                    LOG.warn("{} is not a file of Ibid, and stays as it is", file);
+                    Files.copy(file, copy);
+                    fsync(copy);
                 }
             }
         }
@@ -82,6 +94,10 @@ public record SideFiles(Path folder, DataCipher cipher) {
                 OutputStream out = SealedLines.isCompressed(file) ? new GZIPOutputStream(stored) : stored) {
             SealedLines.read(file, cipher, SealedLines.writer(out, to));
         }
+        fsync(copy);
+    }
+
+    private static void fsync(Path copy) throws IOException {
         try (FileOutputStream written = new FileOutputStream(copy.toFile(), true)) {
             written.getFD().sync();
         }
