@@ -176,6 +176,7 @@ print_missing_programs() {
     package=$(awk -v program="$program" '$1 == program { print $2 }' "$root/.ci/programs")
     case $program in
       weed) echo "Tests were skipped for lack of weed. Install SeaweedFS: micromamba install --channel conda-forge seaweedfs" ;;
+      jdk17) echo "Tests were skipped for lack of JDK 17. Install one, and set JAVA_HOME_17 unless it is in a usual folder" ;;
       gradle) echo "Tests were skipped for lack of gradle. Install it: micromamba install --channel conda-forge gradle" ;;
       *) echo "Tests were skipped for lack of $program. On Debian: sudo apt-get install ${package:-$program}" ;;
     esac

@@ -21,6 +21,9 @@ import org.objectweb.asm.tree.ClassNode;
 
 /** The classes of a runtime and their members, in Animal Sniffer's notation: {@code size()I} for a method, {@code count#I} for a field. */
 final class Api {
+    /** What the SDK and its acceptance tests use of the JDK. */
+    private static final Set<String> MODULES = Set.of("java.base", "java.management", "jdk.management");
+
     private final String name;
     private final Map<String, Clazz> classes;
 
@@ -41,14 +44,14 @@ final class Api {
         }
     }
 
-    /** Reads {@code java.base} from the file behind {@code javac --release}, whose folders name their releases in base 36. */
+    /** Reads the file behind {@code javac --release}, whose folders name their releases in base 36. */
     static Api jdk17() throws IOException {
         Api api = new Api("JDK 17", new HashMap<>());
         try (ZipFile symbols = new ZipFile(
                 Path.of(System.getProperty("java.home"), "lib", "ct.sym").toFile())) {
             for (ZipEntry entry : Collections.list(symbols.entries())) {
                 String[] path = entry.getName().split("/", 3);
-                if (path.length == 3 && path[0].contains("H") && path[1].equals("java.base") && !entry.isDirectory()) {
+                if (path.length == 3 && path[0].contains("H") && MODULES.contains(path[1]) && !entry.isDirectory()) {
                     api.add(readSymbol(symbols.getInputStream(entry).readAllBytes()));
                 }
             }

@@ -59,7 +59,7 @@ final class Redirects {
     }
 
     private static @Nullable Type staticOwner(MethodNode method) {
-        return Stream.ofNullable(method.invisibleAnnotations)
+        return Stream.ofNullable(method.visibleAnnotations)
                 .flatMap(List::stream)
                 .filter(annotation -> annotation.desc.endsWith("/StaticOf;"))
                 .map(annotation -> (Type) annotation.values.get(1))

@@ -92,7 +92,7 @@ class BadInputAcceptanceTest extends OneInstance {
     @Test
     void a_directory_that_cannot_be_made_is_named() throws Exception {
         Path file = Files.createFile(directory.resolve("file"));
-        assertThatThrownBy(() -> DittoFactory.create(new DittoConfig.Builder("shop")
+        assertThatThrownBy(() -> DittoFactory.create(Peers.config("shop")
                         .persistenceDirectory(file.resolve("below"))
                         .build()))
                 .isInstanceOf(DittoException.StoreException.class)

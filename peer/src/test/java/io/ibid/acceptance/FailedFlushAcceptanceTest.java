@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
-import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** RocksDB does not recover from a flush that has failed for another cause than a full disk. */
 @Tag("slow")
+@Tag("rocksdb")
 class FailedFlushAcceptanceTest {
     @TempDir
     private Path folder;
@@ -44,7 +44,7 @@ class FailedFlushAcceptanceTest {
 
     private Ditto open() {
         return DittoFactory.create(
-                new DittoConfig.Builder("shop").persistenceDirectory(folder).build());
+                Peers.config("shop").persistenceDirectory(folder).build());
     }
 
     /** Puts a directory in the place of each of the next SST files. */

@@ -52,7 +52,7 @@ class InertSettingsAcceptanceTest {
     @SuppressWarnings("deprecation") // applications still set multicastEnabled
     public static void main(String[] arguments) throws Exception {
         for (String name : List.of("one", "two")) {
-            try (Ditto ditto = DittoFactory.create(new DittoConfig.Builder("shop")
+            try (Ditto ditto = DittoFactory.create(Peers.config("shop")
                     .persistenceDirectory(Path.of(arguments[0], name))
                     .experimental(new DittoConfig.Experimental.Builder()
                             .set("faster", true)

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
 import io.ibid.DittoConditionSource;
-import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
 import io.ibid.DittoTransportCondition;
@@ -50,7 +49,7 @@ final class LanAcceptanceTest {
     }
 
     private Ditto open(String name, String database, @Nullable String sharedKey) {
-        Ditto ditto = DittoFactory.create(new DittoConfig.Builder(database)
+        Ditto ditto = DittoFactory.create(Peers.config(database)
                 .smallPeersOnlyConnect(sharedKey)
                 .persistenceDirectory(directory.resolve(name))
                 .build());

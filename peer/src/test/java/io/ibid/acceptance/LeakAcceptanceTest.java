@@ -3,7 +3,6 @@ package io.ibid.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
-import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
@@ -30,7 +29,7 @@ class LeakAcceptanceTest {
 
     private void openAndClose(int times) throws Exception {
         for (int i = 0; i < times; i++) {
-            try (Ditto ditto = DittoFactory.create(new DittoConfig.Builder("leaks")
+            try (Ditto ditto = DittoFactory.create(Peers.config("leaks")
                     .persistenceDirectory(directory.resolve("a"))
                     .build())) {
                 ditto.store.registerObserver("SELECT * FROM a", result -> {});

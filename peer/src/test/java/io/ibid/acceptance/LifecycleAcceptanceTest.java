@@ -45,7 +45,7 @@ class LifecycleAcceptanceTest extends OneInstance {
     void close_is_idempotent_from_many_threads_and_reopening_works() throws Exception {
         Peers.insert(ditto, "orders", Map.of("_id", "1"));
         List<Thread> threads = IntStream.range(0, 4)
-                .mapToObj(i -> Thread.ofPlatform().start(ditto::close))
+                .mapToObj(i -> Peers.startThread(ditto::close))
                 .toList();
         ditto.close();
         for (Thread thread : threads) {
@@ -123,7 +123,7 @@ class LifecycleAcceptanceTest extends OneInstance {
     @Test
     void a_directory_of_another_database_is_refused_naming_both() {
         ditto.close();
-        assertThatThrownBy(() -> DittoFactory.create(new DittoConfig.Builder("other")
+        assertThatThrownBy(() -> DittoFactory.create(Peers.config("other")
                         .persistenceDirectory(directory.resolve("a"))
                         .build()))
                 .isInstanceOf(DittoException.StoreException.class)
@@ -159,7 +159,7 @@ class LifecycleAcceptanceTest extends OneInstance {
         KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(new ECGenParameterSpec("secp256r1"));
         byte[] key = generator.generateKeyPair().getPrivate().getEncoded();
-        try (Ditto locked = DittoFactory.create(new DittoConfig.Builder("shop")
+        try (Ditto locked = DittoFactory.create(Peers.config("shop")
                 .smallPeersOnlyConnect(Base64.getEncoder().encodeToString(key))
                 .persistenceDirectory(directory.resolve("locked"))
                 .build())) {
@@ -185,9 +185,9 @@ class LifecycleAcceptanceTest extends OneInstance {
     /** The other process. */
     public static void main(String[] arguments) {
         for (DittoConfig.Builder config : List.of(
-                new DittoConfig.Builder("F3B5F1A2-7C1D-4A54-9F0E-1F0A5B1C2D3E"),
-                new DittoConfig.Builder("Shop"),
-                new DittoConfig.Builder("shop").persistenceDirectory("data/till"))) {
+                Peers.config("F3B5F1A2-7C1D-4A54-9F0E-1F0A5B1C2D3E"),
+                Peers.config("Shop"),
+                Peers.config("shop").persistenceDirectory("data/till"))) {
             try (Ditto ditto = DittoFactory.create(config.build())) {
                 Path root = Ditto.DEFAULT_ROOT_DIRECTORY.toPath().toAbsolutePath();
                 System.out.println("by default " + root.relativize(Path.of(ditto.getAbsolutePersistenceDirectory())));

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
-import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoLog;
@@ -168,7 +167,7 @@ class LoggerAcceptanceTest extends OneInstance {
     /** The process without a provider. */
     public static void main(String[] args) {
         try (Ditto ditto = DittoFactory.create(
-                new DittoConfig.Builder("shop").persistenceDirectory(args[0]).build())) {
+                Peers.config("shop").persistenceDirectory(args[0]).build())) {
             DittoLog.w("app", "paper is low");
             DittoLog.d("app", "a detail");
             ditto.store.execute("SELECT * FROM orders").close();

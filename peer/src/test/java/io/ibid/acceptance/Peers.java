@@ -5,6 +5,7 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
+import io.ibid.peer.platform.Threads;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -26,11 +27,20 @@ final class Peers implements AutoCloseable {
     }
 
     Ditto open(String name) {
-        Ditto ditto = DittoFactory.create(new DittoConfig.Builder("shop")
-                .persistenceDirectory(directory.resolve(name))
-                .build());
+        Ditto ditto = DittoFactory.create(
+                config("shop").persistenceDirectory(directory.resolve(name)).build());
         open.add(ditto);
         return ditto;
+    }
+
+    static DittoConfig.Builder config(String databaseId) {
+        return new DittoConfig.Builder(databaseId);
+    }
+
+    static Thread startThread(Runnable task) {
+        Thread thread = Threads.daemon("application", task);
+        thread.start();
+        return thread;
     }
 
     /** Lets the second dial the first, without starting them. */

@@ -41,7 +41,7 @@ class SharedKeyAcceptanceTest {
     }
 
     private Ditto open(String name, @Nullable String key) throws Exception {
-        Ditto ditto = DittoFactory.create(new DittoConfig.Builder("shop")
+        Ditto ditto = DittoFactory.create(Peers.config("shop")
                 .connect(new DittoConfig.Connect.SmallPeersOnly(key))
                 .persistenceDirectory(directory.resolve(name))
                 .build());

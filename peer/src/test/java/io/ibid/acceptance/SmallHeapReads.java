@@ -33,9 +33,8 @@ final class SmallHeapReads {
 
     /** The arguments are the scenario and a folder. */
     public static void main(String[] arguments) throws Exception {
-        DittoConfig config = new DittoConfig.Builder("heap")
-                .persistenceDirectory(arguments[1])
-                .build();
+        DittoConfig config =
+                Peers.config("heap").persistenceDirectory(arguments[1]).build();
         try (Ditto ditto = DittoFactory.create(config)) {
             SmallHeapReads reads = new SmallHeapReads(ditto);
             switch (arguments[0]) {

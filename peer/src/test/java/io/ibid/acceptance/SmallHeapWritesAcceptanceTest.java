@@ -191,7 +191,7 @@ class SmallHeapWritesAcceptanceTest {
         }
 
         private static void haltOnceItAppliesParts(Thread writer) {
-            Thread.ofPlatform().daemon().start(() -> {
+            Peers.startThread(() -> {
                 while (Arrays.stream(writer.getStackTrace())
                         .noneMatch(frame -> frame.getClassName().endsWith(".Parts")
                                 && frame.getMethodName().equals("goOn"))) {

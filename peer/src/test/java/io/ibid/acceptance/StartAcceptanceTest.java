@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ibid.Ditto;
 import io.ibid.DittoAsyncCancellable;
 import io.ibid.DittoConditionSource;
-import io.ibid.DittoConfig;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoTransportCondition;
@@ -33,7 +32,7 @@ class StartAcceptanceTest extends OneInstance {
         ditto.getSync().start();
         ditto.getSync().start();
         List<Thread> threads = IntStream.range(0, 8)
-                .mapToObj(i -> Thread.ofPlatform().start(() -> {
+                .mapToObj(i -> Peers.startThread(() -> {
                     for (int n = 0; n < 10; n++) {
                         if ((i & 1) == 0) {
                             ditto.sync.stop();
@@ -146,7 +145,7 @@ class StartAcceptanceTest extends OneInstance {
 
     @Test
     void start_without_a_handler_fails_for_a_server_and_nothing_is_open_then() {
-        try (Ditto app = DittoFactory.create(new DittoConfig.Builder("shop")
+        try (Ditto app = DittoFactory.create(Peers.config("shop")
                 .serverConnect("http://127.0.0.1:1")
                 .persistenceDirectory(directory.resolve("app"))
                 .build())) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class SystemParametersAcceptanceTest extends OneInstance {
 
     private DittoConfig config(Map<String, ?> parameters) {
-        return new DittoConfig.Builder("shop")
+        return Peers.config("shop")
                 .persistenceDirectory(directory.resolve("configured"))
                 .systemParameters(parameters)
                 .build();

@@ -3,7 +3,6 @@ package io.ibid.acceptance;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
-import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Wait;
@@ -80,9 +79,8 @@ class TogetherAcceptanceTest {
 
     /** The other process: answers what it gets, until it is told to end. */
     public static void main(String[] arguments) throws Exception {
-        try (Ditto ditto = DittoFactory.create(new DittoConfig.Builder("shop")
-                .persistenceDirectory(Path.of(arguments[0]))
-                .build())) {
+        try (Ditto ditto = DittoFactory.create(
+                Peers.config("shop").persistenceDirectory(Path.of(arguments[0])).build())) {
             ditto.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + arguments[1]));
             ditto.sync.registerSubscription("SELECT * FROM orders");
             ditto.sync.start();

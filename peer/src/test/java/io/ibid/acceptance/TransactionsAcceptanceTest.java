@@ -171,8 +171,7 @@ class TransactionsAcceptanceTest extends OneInstance {
         Peers.insert(ditto, "orders", Map.of("_id", "0"));
         CompletionStage<DittoTransaction.Result<Integer>> outer = ditto.getStore()
                 .transaction(tx -> {
-                    Thread other =
-                            Thread.ofPlatform().start(() -> ditto.getStore().execute(insert("2")));
+                    Thread other = Peers.startThread(() -> ditto.getStore().execute(insert("2")));
                     other.join();
                     int seen = Peers.await(ditto.getStore()
                             .execute(

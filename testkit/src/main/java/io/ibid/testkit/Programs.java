@@ -3,6 +3,7 @@ package io.ibid.testkit;
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +29,39 @@ public final class Programs {
                 .map(folder -> Path.of(folder, name))
                 .filter(Files::isExecutable)
                 .findFirst();
+        return require(name, found);
+    }
+
+    /** Returns the home of a JDK 17, from {@code JAVA_HOME_17} or the usual folders. Skips or fails as {@link #require} does. */
+    public static Path requireJdk17() {
+        String home = System.getProperty("user.home");
+        Stream<Path> installed = Stream.of(
+                        "/usr/lib/jvm",
+                        "/usr/lib64/jvm",
+                        "/opt",
+                        "/Library/Java/JavaVirtualMachines",
+                        home + "/.sdkman/candidates/java",
+                        home + "/.jdks")
+                .flatMap(folder -> Stream.ofNullable(new File(folder).listFiles()))
+                .flatMap(Stream::of)
+                .flatMap(jdk -> Stream.of("", "lib/jvm", "Contents/Home").map(jdk.toPath()::resolve));
+        return require(
+                "jdk17",
+                Stream.concat(Stream.ofNullable(System.getenv("JAVA_HOME_17")).map(Path::of), installed)
+                        .filter(Programs::isJdk17)
+                        .findFirst());
+    }
+
+    private static boolean isJdk17(Path home) {
+        try {
+            return Files.isExecutable(home.resolve("bin/javac"))
+                    && Files.readString(home.resolve("release")).contains("JAVA_VERSION=\"17");
+        } catch (IOException noJdk) {
+            return false;
+        }
+    }
+
+    private static Path require(String name, Optional<Path> found) {
         if (found.isEmpty() && ARE_REQUIRED && !OPTIONAL.contains(name)) {
             throw new AssertionError("the program " + name + " is not installed");
         }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
+import java.util.Objects;
 
 /** Newer methods of byte streams. */
 public final class IoBackports {
@@ -31,6 +32,7 @@ public final class IoBackports {
     }
 
     public static int readNBytes(InputStream in, byte[] into, int offset, int count) throws IOException {
+        Objects.checkFromIndexSize(offset, count, into.length);
         int filled = 0;
         while (filled < count) {
             int read = in.read(into, offset + filled, count - filled);

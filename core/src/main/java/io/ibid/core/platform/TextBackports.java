@@ -64,7 +64,7 @@ public final class TextBackports {
     }
 
     public static StringBuilder repeat(StringBuilder text, int codePoint, int count) {
-        return text.append(repeat(new String(Character.toChars(codePoint)), count));
+        return count == 0 ? text : text.append(repeat(new String(Character.toChars(codePoint)), count));
     }
 
     public static boolean isEmpty(CharSequence text) {

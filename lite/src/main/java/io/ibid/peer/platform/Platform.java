@@ -17,10 +17,13 @@ public interface Platform {
 
     boolean hasVirtualThreads();
 
+    /** With this many links a database accepts no further one. */
+    int linksMax();
+
     /** Returns an unstarted I/O thread, for a task that is joined or interrupted. */
     Thread newIoThread(String name, Runnable task);
 
-    /** Runs the task at once on an I/O thread, which may be reused afterwards. */
+    /** Runs the task on an I/O thread, which may be reused afterwards. Without virtual threads it waits while 1,024 others run. */
     void startIo(String name, Runnable task);
 
     /** Returns an executor of I/O threads. Without virtual threads it runs at most {@code threadsMax} tasks, and queues the others. */

@@ -19,11 +19,19 @@ final class RuntimePlatform implements Platform {
     /** Longer than the interval of pings, so that an idle link creates no threads. */
     private static final long REUSE_MS = 90_000;
 
+    /** Without virtual threads, each link has a reading thread of the system. */
+    private static final int LINKS_MAX = 256;
+
+    /** A link or a handshake has at most three tasks at a time, so the links of one database cannot use these up. */
+    private static final int IO_TASKS_MAX = 4 * LINKS_MAX;
+
     private final @Nullable ThreadFactory virtualThreads;
 
     /** A link starts its writer anew for every burst of frames, which is too often to create a thread of the system. */
-    private final Executor reusedThreads = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, REUSE_MS, MILLISECONDS, new SynchronousQueue<>(), Threads.daemons(IDLE_NAME));
+    private final Executor reusedThreads = new BoundedExecutor(
+            new ThreadPoolExecutor(
+                    0, Integer.MAX_VALUE, REUSE_MS, MILLISECONDS, new SynchronousQueue<>(), Threads.daemons(IDLE_NAME)),
+            IO_TASKS_MAX);
 
     RuntimePlatform(boolean wantsVirtualThreads) {
         virtualThreads = wantsVirtualThreads ? findVirtualThreads() : null;
@@ -48,6 +56,11 @@ final class RuntimePlatform implements Platform {
     @Override
     public boolean hasVirtualThreads() {
         return virtualThreads != null;
+    }
+
+    @Override
+    public int linksMax() {
+        return hasVirtualThreads() ? Integer.MAX_VALUE : LINKS_MAX;
     }
 
     @Override

@@ -106,6 +106,12 @@ final class IncomingConnections {
     }
 
     private boolean start(Incoming incoming) {
+        int linksMax = Platform.current().linksMax();
+        if (links.count() >= linksMax) {
+            warn(incoming, linksMax + " links are open; more need the virtual threads of Java 21");
+            NetworkErrors.closeOrWarn(incoming.connection());
+            return false;
+        }
         try {
             SocketWire wire = incoming.handshake().run();
             links.start(wire, false, authenticator.validityOf(wire), incoming.acceptor()::accepted);

@@ -69,6 +69,10 @@ public final class OpenLinks {
         renew(link, validity);
     }
 
+    public int count() {
+        return links.size();
+    }
+
     private void renew(WireLink link, Validity validity) {
         byte[] credential = validity.renewal();
         if (credential != null) {

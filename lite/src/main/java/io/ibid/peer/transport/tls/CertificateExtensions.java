@@ -17,7 +17,15 @@ final class CertificateExtensions {
     /** Returns the DER of the extension's value. Null if it is missing or the certificate is malformed; then it proves no grant. */
     static byte @Nullable [] find(X509Certificate certificate, String oid) {
         try {
-            for (ByteBuffer fields = enter(ByteBuffer.wrap(certificate.getTBSCertificate())); fields.hasRemaining(); ) {
+            return find(certificate.getTBSCertificate(), oid);
+        } catch (CertificateEncodingException malformed) {
+            return null;
+        }
+    }
+
+    static byte @Nullable [] find(byte[] signedPart, String oid) {
+        try {
+            for (ByteBuffer fields = enter(ByteBuffer.wrap(signedPart)); fields.hasRemaining(); ) {
                 int tag = fields.get(fields.position()) & 0xff;
                 ByteBuffer field = enter(fields);
                 if (tag == TAG) {
@@ -25,7 +33,7 @@ final class CertificateExtensions {
                 }
             }
             return null;
-        } catch (CertificateEncodingException | BufferUnderflowException malformed) {
+        } catch (BufferUnderflowException malformed) {
             return null;
         }
     }

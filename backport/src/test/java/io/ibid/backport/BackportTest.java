@@ -1,0 +1,122 @@
+package io.ibid.backport;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.spi.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class BackportTest {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void planted_calls_fail_every_build_with_their_lines() throws Exception {
+        compile("""
+                class Planted extends java.util.ArrayList<String> {
+                    Object call() { return java.util.HexFormat.of(); }
+                    Object inherited() { return getLast(); }
+                    Runnable reference() { return Thread::ofVirtual; }
+                    Object field() { return java.math.BigInteger.TWO; }
+                    Object refused() throws Exception { return java.nio.file.Files.getFileStore(null); }
+                    void parameter(java.util.concurrent.Flow.Subscriber<?> subscriber) {}
+                    @AboveApi26 Object exempt() { return ProcessHandle.current(); }
+                    @AboveApi26 Object tooNew() { return Character.isEmoji(0); }
+                }
+                @interface AboveApi26 {}
+                """);
+        assertThat(String.join("\n", Backport.run(true, folder, List.of())))
+                .contains(
+                        "app/Source.java:2: Android API 26 lacks java.util.HexFormat.of",
+                        ":3: JDK 17 lacks app.Planted.getLast",
+                        ":4: JDK 17 lacks java.lang.Thread.ofVirtual",
+                        ":5: Android API 26 lacks java.math.BigInteger.TWO",
+                        ":6: Android API 26 lacks java.nio.file.Files.getFileStore",
+                        ":7: Android API 26 lacks java.util.concurrent.Flow$Subscriber",
+                        ":9: JDK 17 lacks java.lang.Character.isEmoji")
+                .doesNotContain(":2: JDK 17", ":8:");
+        assertThatThrownBy(() -> Backport.main(new String[] {"jdk-only", folder.toString()}))
+                .hasMessageContaining("ofVirtual")
+                .hasMessageNotContaining("Android");
+    }
+
+    @Test
+    void switches_and_redirected_calls_give_the_same_results() throws Exception {
+        compile("""
+                import java.util.*;
+                import java.util.function.*;
+                import java.util.stream.*;
+                interface Program {
+                    enum Colour { RED, GREEN {}, BLUE }
+                    record Box(Object content) {}
+                    static Object name(Object value) {
+                        return switch (value) {
+                            case null -> "null";
+                            case Colour.RED -> "red";
+                            case Colour c -> switch (c) { case GREEN -> "green"; case Colour other -> "colour"; };
+                            case String s when s.isEmpty() -> "empty";
+                            case String s -> switch (s) { case "a" -> "letter"; case String other -> "text"; };
+                            case Integer i -> switch (i) { case 70_000 -> "big"; case Integer other -> "int"; };
+                            case Character c -> switch (c) { case 'x' -> "ex"; case Character other -> "char"; };
+                            case Box(Box(int[] array)) -> "array";
+                            case Box(Object any) -> "box";
+                            default -> "other";
+                        };
+                    }
+                    static String run() {
+                        var names = Stream.of(null, Colour.RED, Colour.GREEN, Colour.BLUE, "", "a", "b", 70_000, 1, 'x', 'y',
+                                new Box(new Box(new int[0])), new Box(null), 1L)
+                                .map(Program::name).collect(Collectors.toCollection(ArrayList::new));
+                        Supplier<Object> bound = names::getLast;
+                        Function<List<Object>, Object> unbound = List::getLast;
+                        return names + " " + names.getLast() + bound.get() + unbound.apply(names) + Math.ceilDiv(7, 2);
+                    }
+                }
+                @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME)
+                @interface StaticOf { Class<?> value(); }
+                class SomeBackports {
+                    public static <E> E getLast(List<E> list) { return list.get(list.size() - 1); }
+                    @StaticOf(Math.class) public static int ceilDiv(int a, int b) { return (a + b - 1) / b; }
+                }
+                """);
+        String before = runProgram();
+        assertThat(Backport.run(true, folder, List.of())).isEmpty();
+        assertThat(runProgram()).isEqualTo(before).startsWith("[null, red, green, colour, empty, letter, text, big");
+        Path file = folder.resolve("app/Program.class");
+        assertThat(Files.readAllBytes(file)[7]).isEqualTo((byte) 61);
+        assertThat(file).content(StandardCharsets.ISO_8859_1).doesNotContain("SwitchBootstraps", "MatchException");
+
+        FileTime written = Files.getLastModifiedTime(file);
+        assertThat(Backport.run(true, folder, List.of())).isEmpty();
+        assertThat(Files.getLastModifiedTime(file)).isEqualTo(written);
+    }
+
+    private void compile(String source) throws IOException {
+        Path file = Files.writeString(folder.resolve("Source.java"), "package app; " + source);
+        assertThat(ToolProvider.findFirst("javac")
+                        .orElseThrow()
+                        .run(System.out, System.err, "--release", "21", "-d", folder.toString(), file.toString()))
+                .isZero();
+    }
+
+    private String runProgram() throws Exception {
+        try (URLClassLoader loader =
+                new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
+            Method run = loader.loadClass("app.Program").getMethod("run");
+            run.setAccessible(true);
+            return (String) run.invoke(null);
+        }
+    }
+}

@@ -1,0 +1,30 @@
+package io.ibid.peer.platform;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.testkit.Wait;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class CleanupTest {
+    private final AtomicInteger runs = new AtomicInteger();
+
+    @Test
+    void the_action_runs_once() {
+        Cleanup cleanup = Cleanup.register(this, runs::incrementAndGet);
+        cleanup.clean();
+        cleanup.clean();
+        assertThat(runs).hasValue(1);
+    }
+
+    @Test
+    @Tag("slow")
+    void the_action_runs_when_its_owner_is_unreachable() {
+        Cleanup.register(new Object(), runs::incrementAndGet);
+        Wait.until(() -> {
+            System.gc();
+            return runs.get() == 1;
+        });
+    }
+}
