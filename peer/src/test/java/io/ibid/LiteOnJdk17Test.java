@@ -32,7 +32,7 @@ class LiteOnJdk17Test {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(booleans = {false})
+    @ValueSource(booleans = {false, true})
     void the_acceptance_tests_pass(boolean isEncrypted) throws Exception {
         Path java = Programs.requireJdk17().resolve("bin/java");
         Path tests = folder.resolve("tests");

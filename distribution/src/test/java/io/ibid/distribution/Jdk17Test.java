@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.testkit.Programs;
 import java.io.File;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -30,6 +31,12 @@ class Jdk17Test {
         jdk = Programs.requireJdk17();
         archive = Archive.unpack(Path.of(System.getProperty("ibid.archives")), folder, Command.JDK);
         lite = archive.ibid(folder, "classpath", "--lite").output().strip();
+        String encrypted = Project.codeBlock(Project.ROOT.resolve("README.md"), "class TwoPeers")
+                .replace("TwoPeers", "Encrypted")
+                .replace(
+                        ".build()",
+                        ".encryptionKey(io.ibid.DittoEncryptionKey.raw(\"k\".repeat(32).getBytes())).build()");
+        assertThat(encrypted).contains("encryptionKey");
         Path sources = Path.of("src/test/resources/jdk17/app").toAbsolutePath();
         assertThat(new Command(
                                 folder,
@@ -41,6 +48,7 @@ class Jdk17Test {
                                 folder,
                                 Project.writeReadmeProgram(folder.resolve("sources"))
                                         .getFirst(),
+                                Files.writeString(folder.resolve("Encrypted.java"), encrypted),
                                 sources.resolve("Devices.java"),
                                 sources.resolve("LikeAndroid.java"))
                         .output())
@@ -56,6 +64,12 @@ class Jdk17Test {
                     folder, jdk, "-Xlog:class+load:file=" + loaded, "-cp", withPrograms(jars), "app.TwoPeers");
             assertThat(loaded).content().contains("JdkIntrinsics");
         }
+    }
+
+    @Test
+    @Tag("long")
+    void the_readmes_program_runs_with_a_key() throws Exception {
+        Project.assertReadmeProgramRuns(folder, jdk, "-cp", withPrograms(lite), "Encrypted");
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.ibid.acceptance;
 
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
+import io.ibid.DittoEncryptionKey;
 import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
@@ -10,6 +11,7 @@ import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +21,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The instances of one test, which it closes. */
 final class Peers implements AutoCloseable {
+    /** Set by {@code LiteOnJdk17Test}. */
+    private static final boolean IS_ENCRYPTED = Boolean.parseBoolean(System.getenv("IBID_TEST_ENCRYPTED"));
+
     private final Path directory;
     private final List<Ditto> open = new ArrayList<>();
 
@@ -34,7 +39,11 @@ final class Peers implements AutoCloseable {
     }
 
     static DittoConfig.Builder config(String databaseId) {
-        return new DittoConfig.Builder(databaseId);
+        return new DittoConfig.Builder(databaseId)
+                .encryptionKey(
+                        IS_ENCRYPTED
+                                ? DittoEncryptionKey.raw("k".repeat(32).getBytes(StandardCharsets.US_ASCII))
+                                : null);
     }
 
     static Thread startThread(Runnable task) {
