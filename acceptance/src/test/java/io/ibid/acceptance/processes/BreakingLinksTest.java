@@ -149,6 +149,24 @@ class BreakingLinksTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void a_download_resumes_after_its_device_was_killed() throws Exception {
+        Backlog backlog = new Backlog(1, 150, 4_000);
+        try (Shop shop = new Shop()) {
+            shop.startServer();
+            write(shop.server, backlog);
+            shop.inner.reshape(Shape.steady(50_000));
+            shop.startMiddle();
+            Wait.explained(shop.team::logs).everyMs(5).untilTrue(() -> shop.inner.bytes() >= backlog.bytes() * 3 / 4);
+            shop.middle.kill();
+            long before = shop.inner.bytes();
+            shop.startMiddle();
+            shop.awaitBacklog(shop.middle, backlog);
+            assertThat(shop.inner.bytes() - before).isBetween(backlog.bytes() / 8, backlog.bytes() * 3 / 4);
+        }
+    }
+
     private static void uploadTwoThirds(Shop shop, Backlog backlog) throws IOException, InterruptedException {
         shop.startServer();
         shop.startMiddle();
