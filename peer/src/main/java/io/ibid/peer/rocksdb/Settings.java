@@ -18,8 +18,8 @@ import org.rocksdb.WALRecoveryMode;
  */
 final class Settings implements AutoCloseable {
 
-    /** One false positive in a hundred: most looks before an INSERT ask for an id that does not exist. */
-    private static final double BLOOM_BITS_PER_KEY = 10;
+    /** One false positive in a thousand: an INSERT asks several files for an id that does not exist. */
+    private static final double BLOOM_BITS_PER_KEY = 16;
 
     /** Of a memtable's bytes, for the same question asked of what is not in a file yet. */
     private static final double MEMORY_BLOOM_SHARE = 0.03;

@@ -55,11 +55,15 @@ public final class RecentChanges {
 
     /** In the order of the index; null when there are too many. */
     private static @Nullable List<ChangeEntry> entriesOf(Commit commit) {
-        TreeMap<DocumentKey, ChangeEntry> sorted = new TreeMap<>();
+        List<Touch> touches = new ArrayList<>();
         for (Touch touch : commit.touched()) {
-            if (SyncThreshold.RECENT_CHANGES.isReachedBy(sorted.size())) {
+            if (SyncThreshold.RECENT_CHANGES.isReachedBy(touches.size())) {
                 return null;
             }
+            touches.add(touch);
+        }
+        TreeMap<DocumentKey, ChangeEntry> sorted = new TreeMap<>();
+        for (Touch touch : touches) {
             sorted.put(touch.key(), new ChangeEntry(commit.id(), touch.key(), touch.evicted(), touch.origin()));
         }
         return List.copyOf(sorted.values());
