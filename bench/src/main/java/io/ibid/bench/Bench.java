@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The benchmarks as one command: which rows, how they are printed, where they are kept. */
@@ -44,7 +45,7 @@ public final class Bench {
      * @param rounds measured rounds a row, at least 5
      * @param csv a file to which the measurements are appended, or null
      * @param folder where the rows make their files: on the disk that is to be measured; null: the temporary directory
-     * @param page docs/performance.md, to run its benchmarks in place of the named ones and write their figures into it; or null
+     * @param page docs/performance.md or docs/performance-stores.md, to run its benchmarks in place of the named ones and write their figures into it; or null
      */
     public record Options(
             List<String> names,
@@ -92,11 +93,36 @@ public final class Bench {
     }
 
     /**
-     * The run behind docs/performance.md. It must take less than a quarter of an hour on two cores.
+     * The run behind a page. It must take less than a quarter of an hour on two cores.
      *
      * @param divisor of the large sizes, for tests
      */
-    static List<Step> stepsOfPage(int divisor) {
+    static List<Step> stepsOf(String page, int divisor) {
+        return Page.comparesStores(page) ? stepsOfStoresPage(divisor) : stepsOfMainPage(divisor);
+    }
+
+    private static List<Step> stepsOfStoresPage(int divisor) {
+        List<Benchmark> cold = ColdBenchmarks.all(divisor);
+        List<String> reads = List.of("query/by-id", "query/scan-filter-2-nested", "query/join-1000-by-index");
+        List<String> statements = new ArrayList<>(reads);
+        statements.addAll(List.of("query/update-by-index", "query/insert-1000"));
+        return Stream.of(
+                        Step.unwarmed(find(cold, "cold/open"), FEW_ROUNDS),
+                        Step.unwarmed(find(cold, "cold/first-10k"), FEW_ROUNDS),
+                        Step.unwarmed(find(cold, "cold/small-heap"), 1),
+                        Step.warmed(find("store/insert-100"), SHORT_WARM_UP),
+                        Step.warmed(find("store/insert-1"), SHORT_WARM_UP),
+                        Step.warmed(find("store/update-8threads"), SHORT_WARM_UP),
+                        Step.warmed(find("store/delete-100"), SHORT_WARM_UP),
+                        Step.unwarmed(StoreBenchmarks.disk(100_000 / divisor), 1),
+                        Step.warmed(QueryBenchmarks.together(100_000 / divisor, statements), SHORT_WARM_UP),
+                        Step.warmed(QueryBenchmarks.beyondCache(100_000 / divisor, reads), SHORT_WARM_UP),
+                        Step.unwarmed(find(cold, "cold/wake-ups"), 1))
+                .map(Step::withAllStores)
+                .toList();
+    }
+
+    private static List<Step> stepsOfMainPage(int divisor) {
         List<Benchmark> cold = ColdBenchmarks.all(divisor);
         List<String> queries = List.of(
                 "query/by-id",
@@ -174,9 +200,9 @@ public final class Bench {
             return 2;
         }
         List<Step> steps = page != null
-                ? stepsOfPage(1)
+                ? stepsOf(Files.readString(page), 1)
                 : named(options.names()).stream()
-                        .map(row -> new Step(row, options.rounds(), Settings.WARM_UP))
+                        .map(row -> new Step(row, options.rounds(), Settings.WARM_UP).withAllStores())
                         .toList();
         return run(steps, options, out, progress);
     }
@@ -228,7 +254,7 @@ public final class Bench {
             throws IOException, InterruptedException {
         Path own = Files.createDirectory(folder.resolve(step.benchmark().name().replace('/', '-')));
         try {
-            return step.benchmark().run(new Settings(step.rounds(), step.warmUp(), large, own));
+            return step.benchmark().run(new Settings(step.rounds(), step.warmUp(), large, own, step.stores()));
         } finally {
             Folders.delete(own);
         }

@@ -2,6 +2,7 @@ package io.ibid.bench;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ibid.peer.runtime.folder.StoreKind;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -44,9 +45,9 @@ public final class ChildJvm implements AutoCloseable {
             command.add(argument.toString());
         }
         name = "the process of " + program.getSimpleName();
-        process = new ProcessBuilder(command)
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
-                .start();
+        ProcessBuilder builder = new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
+        builder.environment().remove(StoreKind.VARIABLE); // it would win over the store that a row names
+        process = builder.start();
         commands = new PrintWriter(process.outputWriter(UTF_8), true);
         responses = process.inputReader(UTF_8);
     }

@@ -11,6 +11,15 @@ import java.util.stream.Stream;
 public final class Folders {
     private Folders() {}
 
+    /** The size of all files below the folder. */
+    public static long bytes(Path folder) throws IOException {
+        try (Stream<Path> walk = Files.walk(folder)) {
+            return walk.filter(Files::isRegularFile)
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
+    }
+
     /** Deletes the folder with everything in it. */
     public static void delete(Path folder) throws IOException {
         List<Path> paths;

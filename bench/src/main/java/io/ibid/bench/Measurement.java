@@ -32,6 +32,12 @@ public record Measurement(
         boolean goalIsBound)
         implements Serializable {
 
+    /** The same with a goal in the row's unit. */
+    Measurement withBound(double bound) {
+        return new Measurement(
+                bench, reference, value, referenceValue, unit, better, ratio, ratioMin, ratioMax, bound, true);
+    }
+
     /** Whether the goal is reached; null without a goal. */
     public @Nullable Boolean met() {
         return goal == null ? null : better.reaches(goalIsBound ? value : ratio, goal);

@@ -14,11 +14,13 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Fills in the Markdown of docs/performance.md. People write the text, and the first three columns of each table: the name of a
+ * Fills in the Markdown of docs/performance*.md. People write the text, and the first three columns of each table: the name of a
  * measurement, its work and its unit. All further cells and the row {@code Run} are replaced together, so the page cannot mix runs.
  */
 final class Page {
@@ -26,12 +28,17 @@ final class Page {
 
     private static final String RUN = "| Run |";
     private static final String TABLE_HEAD = "| Benchmark | Work | Unit |";
+    private static final String SORTED_FILES = "Sorted files";
     private static final int WRITTEN_COLUMNS = 3;
 
     private Page() {}
 
     static boolean isPage(String text) {
         return text.contains("\n" + RUN) && text.contains("\n" + TABLE_HEAD);
+    }
+
+    static boolean comparesStores(String text) {
+        return text.contains("| " + SORTED_FILES + " |");
     }
 
     static String fill(String page, String run, List<Measurement> measurements) {
@@ -61,27 +68,52 @@ final class Page {
 
     private static String row(List<String> old, List<String> columns, List<Measurement> measurements) {
         List<String> cells = new ArrayList<>(old.subList(0, WRITTEN_COLUMNS));
-        List<Measurement> found = measurements.stream()
-                .filter(one -> cells.getFirst().equals("`" + one.bench() + "`")
-                        && cells.getLast().equals(one.unit()))
+        String name = cells.getFirst().replace("`", "");
+        List<Measurement> ofUnit = measurements.stream()
+                .filter(one -> one.unit().equals(cells.getLast()))
                 .toList();
         for (String column : columns.subList(WRITTEN_COLUMNS, columns.size())) {
-            cells.add(found.isEmpty() ? NOT_MEASURED : cell(column, found.getFirst()));
+            cells.add(cell(column, name, ofUnit).orElse(NOT_MEASURED));
         }
         return cells.stream().collect(Collectors.joining(" | ", "| ", " |"));
     }
 
-    /** Of a row's references, the page shows the first. */
-    private static String cell(String column, Measurement one) {
+    /** Of a row's references, a column shows the first unless it names one. */
+    private static Optional<String> cell(String column, String name, List<Measurement> lines) {
+        String encrypted = StoreVariant.ENCRYPTED.name(name);
         return switch (column) {
-            case "Ibid" -> number(one.value()) + missedGoal(one);
-            case "Ratio" ->
-                number(one.ratio())
-                        + (one.ratioMin() < one.ratioMax()
-                                ? " (" + number(one.ratioMin()) + " to " + number(one.ratioMax()) + ")"
-                                : "");
-            default -> number(one.referenceValue());
+            case "Ibid" -> find(lines, name, null).map(one -> number(one.value()) + missedGoal(one));
+            case "Ratio" -> find(lines, name, null).map(Page::ratio);
+            case "RocksDB" -> find(lines, name, null).map(Page::valueWithBound);
+            case SORTED_FILES ->
+                find(lines, StoreVariant.SORTED.name(name), null).map(Page::valueWithBound);
+            case "With a key" -> find(lines, encrypted, null).map(Page::valueWithBound);
+            case "Over RocksDB" -> find(lines, encrypted, StoreVariant.BASELINE).map(Page::ratioWithGoal);
+            case "Over SQLite" -> find(lines, encrypted, "sqlite").map(Page::ratioWithGoal);
+            default -> find(lines, name, null).map(one -> number(one.referenceValue()));
         };
+    }
+
+    private static Optional<Measurement> find(List<Measurement> lines, String name, @Nullable String reference) {
+        return lines.stream()
+                .filter(one -> one.bench().equals(name)
+                        && (reference == null || one.reference().equals(reference)))
+                .findFirst();
+    }
+
+    private static String ratio(Measurement one) {
+        return number(one.ratio())
+                + (one.ratioMin() < one.ratioMax()
+                        ? " (" + number(one.ratioMin()) + " to " + number(one.ratioMax()) + ")"
+                        : "");
+    }
+
+    private static String valueWithBound(Measurement one) {
+        return number(one.value()) + (one.goalIsBound() ? missedGoal(one) : "");
+    }
+
+    private static String ratioWithGoal(Measurement one) {
+        return ratio(one) + (one.goalIsBound() ? "" : missedGoal(one));
     }
 
     private static String missedGoal(Measurement one) {

@@ -5,6 +5,7 @@ import java.lang.management.CompilationMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -52,7 +53,31 @@ public final class Rounds {
         return take(settings.rounds(), slices, better, sides, settings.warmUp().toNanos());
     }
 
+    /** As {@link #take}, where the first sides are ours on each of the {@link Settings#stores}. */
+    public static Rounds takeOnStores(Settings settings, int slices, Better better, List<Side> sides)
+            throws IOException, InterruptedException {
+        return take(
+                settings.rounds(),
+                slices,
+                better,
+                sides,
+                settings.stores().size(),
+                settings.warmUp().toNanos());
+    }
+
+    /** Values that were measured elsewhere, equally many for each side. */
+    static Rounds of(Collection<List<Double>> valuesBySide) {
+        return new Rounds(valuesBySide.stream()
+                .map(values -> values.stream().mapToDouble(value -> value).toArray())
+                .toArray(double[][]::new));
+    }
+
     static Rounds take(int rounds, int slices, Better better, List<Side> sides, long warmUpNs)
+            throws IOException, InterruptedException {
+        return take(rounds, slices, better, sides, 1, warmUpNs);
+    }
+
+    private static Rounds take(int rounds, int slices, Better better, List<Side> sides, int ownSides, long warmUpNs)
             throws IOException, InterruptedException {
         int slice = 0;
         long warmUntil = System.nanoTime() + warmUpNs;
@@ -64,7 +89,7 @@ public final class Rounds {
             slice += slices;
         }
         if (warmUpNs > 0) {
-            slice = awaitCompilers(slice, sides.getFirst());
+            slice = awaitCompilers(slice, sides.subList(0, ownSides));
         }
         double[][] values = new double[sides.size()][rounds];
         for (int round = 0; round < rounds; round++) {
@@ -79,7 +104,7 @@ public final class Rounds {
     }
 
     /** Returns the next slice. */
-    private static int awaitCompilers(int firstSlice, Side ours) throws IOException, InterruptedException {
+    private static int awaitCompilers(int firstSlice, List<Side> ours) throws IOException, InterruptedException {
         CompilationMXBean compilers = ManagementFactory.getCompilationMXBean();
         int slice = firstSlice;
         boolean isAtRest = false;
@@ -87,7 +112,10 @@ public final class Rounds {
             long begun = System.nanoTime();
             long compiledMs = compilers.getTotalCompilationTime();
             while (System.nanoTime() - begun < STRETCH_NS) {
-                ours.measure(slice++);
+                for (Side side : ours) {
+                    side.measure(slice);
+                }
+                slice++;
             }
             long compilingNs = (compilers.getTotalCompilationTime() - compiledMs) * 1_000_000;
             isAtRest = compilingNs < COMPILING_SHARE_MAX * (System.nanoTime() - begun);
@@ -134,21 +162,14 @@ public final class Rounds {
         return new Rounds(others);
     }
 
+    /** Two of the sides, as side 0 and side 1. */
+    Rounds pair(int ours, int reference) {
+        return new Rounds(new double[][] {valuesBySide[ours], valuesBySide[reference]});
+    }
+
     /** As {@link #compare}, with a goal in the row's unit instead of one for the ratio. */
     public Measurement bounded(String bench, String reference, int side, String unit, Better better, double bound) {
-        Measurement one = compare(bench, reference, side, unit, better, bound);
-        return new Measurement(
-                bench,
-                reference,
-                one.value(),
-                one.referenceValue(),
-                unit,
-                better,
-                one.ratio(),
-                one.ratioMin(),
-                one.ratioMax(),
-                bound,
-                true);
+        return compare(bench, reference, side, unit, better, null).withBound(bound);
     }
 
     /** The line that compares side 0 with another one. */

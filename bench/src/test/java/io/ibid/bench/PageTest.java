@@ -7,6 +7,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -16,6 +17,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class PageTest {
     private static final String OLD = """
@@ -87,6 +90,22 @@ final class PageTest {
     }
 
     @Test
+    void a_row_of_stores_has_each_figure_and_the_ratio_of_the_store_with_a_key() {
+        Samples samples = new Samples("a/disk", "MB");
+        samples.add(StoreVariant.ROCKSDB, 10);
+        samples.add(StoreVariant.SORTED, 12);
+        samples.add(StoreVariant.ENCRYPTED, 15);
+        String page = """
+                | Benchmark | Work | Unit | RocksDB | Sorted files | With a key | Over RocksDB |
+                | `a/disk` | size | MB |
+                """;
+
+        assertThat(Page.fill(page, "", samples.lines(1.3)))
+                .contains("| 10 | 12 | 15 | 1.5; misses its goal of a ratio of 1.3 |");
+        assertThat(Page.fill(page, "", samples.bounded(14))).contains("| 10 | 12 | 15; misses its goal of 14 | 1.5 |");
+    }
+
+    @Test
     void a_file_without_tables_is_rejected_before_the_run() throws IOException, InterruptedException {
         for (Path file : List.of(Files.writeString(folder.resolve("notes.md"), "mine"), folder.resolve("absent.md"))) {
             assertThat(Bench.run(options(file), new PrintWriter(new StringWriter()), new PrintWriter(progress)))
@@ -95,14 +114,15 @@ final class PageTest {
         }
     }
 
-    @Test
+    @ParameterizedTest
+    @ValueSource(strings = {"performance.md", "performance-stores.md"})
     @Tag("long")
     @EnabledOnOs(OS.LINUX)
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void the_run_of_the_page_fills_every_cell() throws IOException, InterruptedException {
-        Path page = Files.copy(Path.of("../docs/performance.md"), folder.resolve("page.md"));
-        List<Step> smallest = Bench.stepsOfPage(50).stream()
-                .map(step -> Step.unwarmed(step.benchmark(), 1))
+    void the_run_of_the_page_fills_every_cell(String name) throws IOException, InterruptedException {
+        Path page = Files.copy(Path.of("../docs", name), folder.resolve("page.md"));
+        List<Step> smallest = Bench.stepsOf(Files.readString(page), 50).stream()
+                .map(step -> new Step(step.benchmark(), 1, Duration.ZERO, step.stores()))
                 .toList();
 
         assertThat(run(page, smallest)).as("%s", progress).isZero();

@@ -2,10 +2,13 @@ package io.ibid.bench.cold;
 
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
+import io.ibid.DittoEncryptionKey;
 import io.ibid.DittoFactory;
 import io.ibid.DittoLogLevel;
 import io.ibid.DittoLogger;
 import io.ibid.DittoQueryResult;
+import io.ibid.bench.StoreVariant;
+import io.ibid.peer.runtime.folder.StoreKind;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -18,12 +21,16 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * An application that uses only the public SDK. It opens the database in the folder of its argument, responds to each command on stdin
+ * An application that uses only the public SDK. It opens the database in the folder and store of its arguments, responds to each command on stdin
  * with one number on stdout, and ends with its stdin. {@link AppProcess} drives it.
  */
 final class App {
+    /** A system property. Without it, links have no TLS. */
+    static final String SHARED_KEY_FILE = "app.sharedKeyFile";
+
     private static final String LOOPBACK = "127.0.0.1";
     private static final int POLL_MS = 5;
+    private static final int LINKS_POLL_MS = 200;
 
     private final Ditto ditto;
 
@@ -33,9 +40,7 @@ final class App {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         DittoLogger.setMinimumLogLevel(DittoLogLevel.ERROR); // or each process warns that it has no shared key
-        DittoConfig config = new DittoConfig.Builder("cold")
-                .persistenceDirectory(arguments[0])
-                .build();
+        DittoConfig config = config(arguments[0], StoreVariant.valueOf(arguments[1]));
         BufferedReader commands = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         try (Ditto ditto = DittoFactory.create(config)) {
             ditto.updateTransportConfig(transports -> transports.peerToPeer().lan(lan -> lan.isEnabled(false)));
@@ -47,7 +52,21 @@ final class App {
         }
     }
 
-    private long run(String command, String argument) throws IOException, InterruptedException {
+    private static DittoConfig config(String folder, StoreVariant store) throws IOException {
+        System.setProperty(StoreKind.PROPERTY, store.kind().toString());
+        DittoConfig.Builder config = new DittoConfig.Builder("cold").persistenceDirectory(folder);
+        byte[] key = store.key();
+        if (key != null) {
+            config.encryptionKey(DittoEncryptionKey.raw(key));
+        }
+        String sharedKeyFile = System.getProperty(SHARED_KEY_FILE);
+        if (sharedKeyFile != null) {
+            config.smallPeersOnlyConnect(Files.readString(Path.of(sharedKeyFile)));
+        }
+        return config.build();
+    }
+
+    private long run(String command, String argument) throws InterruptedException {
         return switch (command) {
             case "insert" -> insert(argument);
             case "count" -> count();
@@ -57,7 +76,10 @@ final class App {
             case "await" -> awaitCount(Long.parseLong(argument));
             case "observe" -> observe();
             case "update" -> update(argument);
-            case "resident" -> residentBytes();
+            case "discover" -> discover();
+            case "links" -> awaitLinks(Long.parseLong(argument));
+            case "background" -> enterBackground();
+            case "close" -> close();
             default -> throw new IllegalArgumentException("unknown command " + command);
         };
     }
@@ -95,6 +117,33 @@ final class App {
         return 0;
     }
 
+    private long discover() {
+        ditto.updateTransportConfig(transports -> transports.peerToPeer().lan(lan -> lan.isEnabled(true)));
+        ditto.sync.start();
+        return 0;
+    }
+
+    private long awaitLinks(long links) throws InterruptedException {
+        while (links() < links) {
+            Thread.sleep(LINKS_POLL_MS);
+        }
+        return links();
+    }
+
+    private long links() {
+        return number(ditto.store.execute("SELECT COUNT(*) AS n FROM system:sync_peers WHERE status = 'Connected'"));
+    }
+
+    private long enterBackground() {
+        ditto.store.execute("ALTER SYSTEM SET power_profile = 'BACKGROUND'");
+        return 0;
+    }
+
+    private long close() {
+        ditto.close();
+        return 0;
+    }
+
     private long awaitCount(long documents) throws InterruptedException {
         while (count() < documents) {
             Thread.sleep(POLL_MS);
@@ -120,18 +169,5 @@ final class App {
     /** The wall clock, because two processes cannot compare their {@link System#nanoTime}. */
     private static long nowMicros() {
         return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
-    }
-
-    /** The peak resident memory so far, or -1 where the system is not Linux. */
-    private static long residentBytes() throws IOException {
-        Path status = Path.of("/proc/self/status");
-        if (!Files.exists(status)) {
-            return -1;
-        }
-        return Files.readAllLines(status).stream()
-                .filter(line -> line.startsWith("VmHWM:"))
-                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
-                .findFirst()
-                .orElse(-1);
     }
 }

@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /** A sender with a loaded database and a receiver with an empty one, both in fresh JVMs. Confined to one thread. */
 final class AppPair implements AutoCloseable {
@@ -14,15 +15,16 @@ final class AppPair implements AutoCloseable {
     private final AppProcess sender;
     private final AppProcess receiver;
 
-    /** @param loaded the sender's database; the receiver's is made beside it */
-    AppPair(Path loaded, String... receiverOptions) throws IOException {
-        receiverFolder = Files.createTempDirectory(loaded.toAbsolutePath().getParent(), "receiver");
-        sender = new AppProcess(loaded);
-        receiver = new AppProcess(receiverFolder, receiverOptions);
+    /** @param loaded the sender's database; the receiver's is made beside it, with the same store */
+    AppPair(LoadedFolder loaded, List<String> receiverOptions) throws IOException {
+        receiverFolder =
+                Files.createTempDirectory(loaded.path().toAbsolutePath().getParent(), "receiver");
+        sender = loaded.open();
+        receiver = new AppProcess(receiverFolder, loaded.store(), receiverOptions);
     }
 
-    /** What a first sync has taken. The processor time is that of both sides. */
-    record Cost(double wallMs, double cpuMs) {}
+    /** What a first sync has taken. The processor time is that of both sides, and the memory is the receiver's peak. */
+    record Cost(double wallMs, double cpuMs, double residentMib) {}
 
     /** Measures from the receiver's {@code sync.start()} until a query there counts all documents. */
     Cost firstSync(int documents) throws IOException {
@@ -36,14 +38,17 @@ final class AppPair implements AutoCloseable {
         long startedNs = System.nanoTime();
         receiver.call("connect", port);
         long received = receiver.call("await", documents);
-        Cost cost = new Cost((System.nanoTime() - startedNs) / 1e6, cpuMs() - cpuBeforeMs);
+        Cost cost = new Cost(
+                (System.nanoTime() - startedNs) / 1e6,
+                cpuMs() - cpuBeforeMs,
+                receiver.counters().peakResidentMib());
         if (received != documents) {
             throw new BenchmarkFailure("the receiver has " + received + " documents instead of " + documents);
         }
         return cost;
     }
 
-    private static int freePort() throws IOException {
+    static int freePort() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return socket.getLocalPort();
         }

@@ -1,29 +1,22 @@
 package io.ibid.bench.cold;
 
 import io.ibid.bench.ChildJvm;
-import io.ibid.bench.Documents;
+import io.ibid.bench.StoreVariant;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
 
 /** An {@link App} in a fresh JVM, by default without flags for the heap, the collector or the compilers. Confined to one thread. */
 final class AppProcess implements AutoCloseable {
+    /** The merges have ended when so long a time adds less than {@link #QUIET_BYTES}. */
+    private static final long QUIET_MS = 2_000;
+
+    private static final long QUIET_BYTES = 64 << 10;
+
     private final ChildJvm jvm;
 
-    AppProcess(Path folder, String... jvmOptions) throws IOException {
-        jvm = new ChildJvm(App.class, List.of(jvmOptions), folder);
-    }
-
-    /** Makes a database of so many {@link Documents}, in a process of its own. */
-    static void load(Path folder, int documents) throws IOException {
-        try (AppProcess app = new AppProcess(folder)) {
-            Documents.load(
-                    documents,
-                    batch -> app.call(
-                            "insert",
-                            batch.stream().map(Documents.Document::json).collect(Collectors.joining(",", "[", "]"))));
-        }
+    AppProcess(Path folder, StoreVariant store, List<String> jvmOptions) throws IOException {
+        jvm = new ChildJvm(App.class, jvmOptions, folder, store);
     }
 
     long call(String command) {
@@ -39,8 +32,18 @@ final class AppProcess implements AutoCloseable {
         return Long.parseLong(jvm.readLine());
     }
 
-    long pid() {
-        return jvm.pid();
+    /** Afterwards the store has nothing left to write, and the process is still there to be measured. */
+    void closeDatabaseAfterMerges() throws IOException, InterruptedException {
+        double written;
+        do {
+            written = counters().writtenBytes();
+            Thread.sleep(QUIET_MS);
+        } while (counters().writtenBytes() - written >= QUIET_BYTES);
+        call("close");
+    }
+
+    ProcessCounters counters() {
+        return new ProcessCounters(jvm.pid());
     }
 
     double cpuMs() {

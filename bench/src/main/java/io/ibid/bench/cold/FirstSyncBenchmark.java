@@ -2,38 +2,63 @@ package io.ibid.bench.cold;
 
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.Measurement;
+import io.ibid.bench.Samples;
 import io.ibid.bench.Settings;
+import io.ibid.bench.StoreVariant;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The first sync between two fresh processes, until the documents are durable and visible at the receiver. The last line is the
- * receiver's peak resident memory, which is NaN where the system is not Linux.
+ * The first sync between two fresh processes, until the documents are durable and visible at the receiver. Further lines have the
+ * receiver's peak resident memory and, from the first round, the bytes that it writes. They are NaN where the system is not Linux.
  */
-record FirstSyncBenchmark(String name, int documents) implements Benchmark {
-    private static final double MEMORY_GOAL_MIB = 300;
+record FirstSyncBenchmark(String name, int documents, double memoryGoalMib, List<String> receiverOptions)
+        implements Benchmark {
+    static final String SMALL_HEAP = "-Xmx64m";
+    static final double DEFAULT_HEAP_GOAL_MIB = 300;
+
+    private static final double SMALL_HEAP_GOAL_MIB = 150e6 / (1 << 20);
+    private static final double WRITTEN_GOAL = 3;
+
+    static FirstSyncBenchmark withDefaultHeap(String name, int documents) {
+        return new FirstSyncBenchmark(name, documents, DEFAULT_HEAP_GOAL_MIB, List.of());
+    }
+
+    static FirstSyncBenchmark withSmallHeap(String name, int documents) {
+        return new FirstSyncBenchmark(name, documents, SMALL_HEAP_GOAL_MIB, List.of(SMALL_HEAP));
+    }
 
     @Override
-    public List<Measurement> run(Settings settings) throws IOException {
-        Path loaded = settings.folder().resolve("loaded");
-        AppProcess.load(loaded, documents);
-        List<Double> wallMs = new ArrayList<>();
-        List<Double> cpuMs = new ArrayList<>();
-        List<Double> residentMib = new ArrayList<>();
+    public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
+        List<LoadedFolder> senders = LoadedFolder.forEachStore(settings, documents);
+        Samples wallMs = new Samples(name, "ms");
+        Samples cpuMs = new Samples(name + "-cpu", "ms CPU");
+        Samples written = new Samples(name + "-written", "times the JSON");
+        Samples residentMib = new Samples(name + "-memory", "MiB");
         for (int round = 0; round < settings.rounds(); round++) {
-            try (AppPair pair = new AppPair(loaded)) {
-                AppPair.Cost cost = pair.firstSync(documents);
-                wallMs.add(cost.wallMs());
-                cpuMs.add(cost.cpuMs());
-                long bytes = pair.receiver().call("resident");
-                residentMib.add(bytes < 0 ? Double.NaN : bytes / (double) (1 << 20));
+            for (LoadedFolder sender : senders) {
+                try (AppPair pair = new AppPair(sender, receiverOptions)) {
+                    AppProcess receiver = pair.receiver();
+                    receiver.call("count"); // the database is open
+                    double writtenBefore = receiver.counters().writtenBytes();
+                    AppPair.Cost cost = pair.firstSync(documents);
+                    wallMs.add(sender.store(), cost.wallMs());
+                    cpuMs.add(sender.store(), cost.cpuMs());
+                    residentMib.add(sender.store(), cost.residentMib());
+                    if (round == 0) {
+                        receiver.closeDatabaseAfterMerges();
+                        written.add(
+                                sender.store(),
+                                (receiver.counters().writtenBytes() - writtenBefore) / sender.jsonBytes());
+                    }
+                }
             }
         }
-        return List.of(
-                ColdBenchmarks.median(name, wallMs, "ms", null),
-                ColdBenchmarks.median(name + "-cpu", cpuMs, "ms CPU", null),
-                ColdBenchmarks.median(name + "-memory", residentMib, "MiB", MEMORY_GOAL_MIB));
+        List<Measurement> lines = new ArrayList<>(wallMs.lines(1 / StoreVariant.SPEED_GOAL));
+        lines.addAll(cpuMs.lines(null));
+        lines.addAll(written.bounded(WRITTEN_GOAL));
+        lines.addAll(residentMib.bounded(memoryGoalMib));
+        return lines;
     }
 }

@@ -3,9 +3,10 @@ package io.ibid.bench.cold;
 import io.ibid.bench.Benchmark;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Measurement;
+import io.ibid.bench.Samples;
 import io.ibid.bench.Settings;
+import io.ibid.bench.StoreVariant;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -15,28 +16,28 @@ record UpdateBenchmark(String name, int documents, int updates) implements Bench
 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
-        List<Double> p50Ms = new ArrayList<>();
-        List<Double> p99Ms = new ArrayList<>();
-        List<Double> cpuMs = new ArrayList<>();
+        Samples p50Ms = new Samples(name, "ms");
+        Samples p99Ms = new Samples(name + "-p99", "ms");
+        Samples cpuMs = new Samples(name + "-cpu", "ms CPU");
         for (int round = 0; round < settings.rounds(); round++) {
             // The observer must start with an empty result, so no round reuses the documents that another has updated.
-            Path loaded = settings.folder().resolve("loaded-" + round);
-            AppProcess.load(loaded, documents);
-            try (AppPair pair = new AppPair(loaded)) {
-                pair.firstSync(documents);
-                pair.receiver().call("observe");
-                pair.receiver().read(); // the observer's first result
-                double cpuBeforeMs = pair.cpuMs();
-                List<Double> sorted = latenciesMs(pair).stream().sorted().toList();
-                cpuMs.add((pair.cpuMs() - cpuBeforeMs) / updates);
-                p50Ms.add(sorted.get(updates / 2));
-                p99Ms.add(sorted.get(updates * 99 / 100));
+            for (LoadedFolder sender : LoadedFolder.forEachStore(settings, documents)) {
+                try (AppPair pair = new AppPair(sender, List.of())) {
+                    pair.firstSync(documents);
+                    pair.receiver().call("observe");
+                    pair.receiver().read(); // the observer's first result
+                    double cpuBeforeMs = pair.cpuMs();
+                    List<Double> sorted = latenciesMs(pair).stream().sorted().toList();
+                    cpuMs.add(sender.store(), (pair.cpuMs() - cpuBeforeMs) / updates);
+                    p50Ms.add(sender.store(), sorted.get(updates / 2));
+                    p99Ms.add(sender.store(), sorted.get(updates * 99 / 100));
+                }
             }
         }
-        return List.of(
-                ColdBenchmarks.median(name, p50Ms, "ms", null),
-                ColdBenchmarks.median(name + "-p99", p99Ms, "ms", null),
-                ColdBenchmarks.median(name + "-cpu", cpuMs, "ms CPU", null));
+        List<Measurement> lines = new ArrayList<>(p50Ms.lines(1 / StoreVariant.SPEED_GOAL));
+        lines.addAll(p99Ms.lines(null));
+        lines.addAll(cpuMs.lines(null));
+        return lines;
     }
 
     private List<Double> latenciesMs(AppPair pair) throws InterruptedException {

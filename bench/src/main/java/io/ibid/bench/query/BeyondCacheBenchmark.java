@@ -4,6 +4,7 @@ import io.ibid.bench.Benchmark;
 import io.ibid.bench.ChildJvm;
 import io.ibid.bench.Measurement;
 import io.ibid.bench.Settings;
+import io.ibid.bench.StoreVariant;
 import java.io.IOException;
 import java.io.ObjectInputFilter;
 import java.io.ObjectInputStream;
@@ -12,25 +13,30 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Statements of {@code query/*} on data that is ten times the cache. They run in a JVM with a heap of 128 MiB, where the cache takes
+ * Statements of {@code query/*} on data that is ten times the cache. They run in a JVM whose heap gives each store a page cache of
  * 4 MiB, and SQLite gets as much. The operating system still caches the files of both.
  */
 record BeyondCacheBenchmark(String name, int documents, List<String> statements) implements Benchmark {
-    private static final String HEAP = "-Xmx128m";
+    private static final int HEAP_MIB_PER_CACHE = 64;
+    private static final double GOAL = 1;
     private static final String RESULTS = "results";
 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
         try (ChildJvm jvm = new ChildJvm(
                 BeyondCacheBenchmark.class,
-                List.of(HEAP),
+                List.of("-Xmx"
+                        + HEAP_MIB_PER_CACHE * Math.max(2, settings.stores().size()) + "m"),
                 settings.folder(),
                 settings.rounds(),
                 settings.warmUp(),
                 documents,
-                String.join(",", statements))) {
+                String.join(",", statements),
+                settings.stores().stream().map(Object::toString).collect(Collectors.joining(",")))) {
             jvm.awaitExit();
         }
         try (ObjectInputStream in =
@@ -45,10 +51,13 @@ record BeyondCacheBenchmark(String name, int documents, List<String> statements)
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path folder = Path.of(arguments[0]);
-        Settings settings = new Settings(Integer.parseInt(arguments[1]), Duration.parse(arguments[2]), false, folder);
+        List<StoreVariant> stores =
+                Stream.of(arguments[5].split(",")).map(StoreVariant::valueOf).toList();
+        Settings settings =
+                new Settings(Integer.parseInt(arguments[1]), Duration.parse(arguments[2]), false, folder, stores);
         int documents = Integer.parseInt(arguments[3]);
         List<QueryBenchmark> rows = QueryBenchmarks.statements(List.of(arguments[4].split(","))).stream()
-                .map(row -> new QueryBenchmark(row.name() + "-beyond-cache", documents, row.slices(), row.work(), null))
+                .map(row -> new QueryBenchmark(row.name() + "-beyond-cache", documents, row.slices(), row.work(), GOAL))
                 .toList();
         List<Measurement> results = QueryBenchmark.run(rows, documents, settings);
         try (ObjectOutputStream out = new ObjectOutputStream(Files.newOutputStream(folder.resolve(RESULTS)))) {

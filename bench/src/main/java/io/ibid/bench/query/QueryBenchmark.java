@@ -5,8 +5,10 @@ import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Better;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Measurement;
+import io.ibid.bench.Resources;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
+import io.ibid.bench.StoreVariant;
 import io.ibid.bench.side.IbidSide;
 import io.ibid.bench.side.PutSizes;
 import io.ibid.bench.side.QuerySide;
@@ -14,6 +16,7 @@ import io.ibid.bench.side.RocksSide;
 import io.ibid.bench.side.SqliteSide;
 import io.ibid.peer.engine.Profile;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -43,39 +46,52 @@ record QueryBenchmark(
     static List<Measurement> run(List<QueryBenchmark> rows, int documents, Settings settings)
             throws IOException, InterruptedException {
         PutSizes sizes = PutSizes.learn(settings.folder().resolve("sample"));
-        try (QuerySide ours = new IbidSide(settings.folder().resolve("ours"), Profile.SMALL);
-                QuerySide sqlite = new SqliteSide(settings.folder().resolve("sqlite"), SqliteSide.Layout.BINARY);
-                QuerySide floor = new RocksSide(settings.folder().resolve("rocksdb"), Profile.SMALL, sizes, true)) {
-            for (QuerySide side : List.of(ours, sqlite, floor)) {
+        Path folder = settings.folder();
+        try (Resources ours = new Resources();
+                QuerySide sqlite = new SqliteSide(
+                        folder.resolve("sqlite"),
+                        SqliteSide.Layout.BINARY,
+                        settings.stores().size());
+                QuerySide floor = new RocksSide(folder.resolve("rocksdb"), Profile.SMALL, sizes, true)) {
+            List<QuerySide> sides = new ArrayList<>();
+            for (StoreVariant store : settings.stores()) {
+                sides.add(ours.add(new IbidSide(folder.resolve(store.name("ours")), Profile.SMALL, store)));
+            }
+            sides.addAll(List.of(sqlite, floor));
+            for (QuerySide side : sides) {
                 QueryWork.load(side, documents);
                 side.checkDurability(1);
             }
             List<String> ids = Documents.loadedIds(documents);
             List<Measurement> lines = new ArrayList<>();
             for (QueryBenchmark row : rows) {
-                lines.addAll(row.measure(ids, ours, sqlite, floor, settings));
+                lines.addAll(row.measure(ids, sides, settings));
             }
             return lines;
         }
     }
 
-    private List<Measurement> measure(
-            List<String> ids, QuerySide ours, QuerySide sqlite, QuerySide floor, Settings settings)
+    /** @param sides ours on each store, SQLite, and RocksDB alone */
+    private List<Measurement> measure(List<String> ids, List<QuerySide> sides, Settings settings)
             throws IOException, InterruptedException {
         QueryWork job = work.apply(ids);
         TreeMap<Integer, Long> checksums = new TreeMap<>();
-        TreeMap<Integer, Long> unchecked = new TreeMap<>();
-        Rounds rounds = Rounds.take(
-                settings,
-                slices,
-                Better.HIGHER,
-                List.of(
-                        slice -> rate(job, ours, slice, checksums),
-                        slice -> rate(job, sqlite, slice, checksums),
-                        slice -> rate(job, floor, slice, unchecked)));
-        return List.of(
-                rounds.compare(name, "sqlite", 1, job.unit(), Better.HIGHER, goal),
-                rounds.compare(name, "rocksdb", 2, job.unit(), Better.HIGHER, null));
+        List<Rounds.Side> turns = new ArrayList<>();
+        for (QuerySide side : sides) {
+            TreeMap<Integer, Long> compared = side instanceof RocksSide ? new TreeMap<>() : checksums;
+            turns.add(slice -> rate(job, side, slice, compared));
+        }
+        Rounds rounds = Rounds.takeOnStores(settings, slices, Better.HIGHER, turns);
+        List<StoreVariant> stores = settings.stores();
+        int sqlite = stores.size();
+        List<Measurement> lines = new ArrayList<>();
+        for (int side = 0; side < stores.size(); side++) {
+            lines.add(rounds.from(side)
+                    .compare(stores.get(side).name(name), "sqlite", sqlite, job.unit(), Better.HIGHER, goal));
+        }
+        lines.add(rounds.compare(name, "rocksdb", sqlite + 1, job.unit(), Better.HIGHER, null));
+        lines.addAll(StoreVariant.compare(stores, rounds, name, job.unit(), Better.HIGHER, StoreVariant.SPEED_GOAL));
+        return lines;
     }
 
     private double rate(QueryWork job, QuerySide side, int slice, TreeMap<Integer, Long> checksums) {
@@ -88,7 +104,7 @@ record QueryBenchmark(
         }
         Long other = checksums.put(slice, done.checksum());
         if (other != null && other != done.checksum()) {
-            throw new BenchmarkFailure("the two sides returned different results for slice " + slice);
+            throw new BenchmarkFailure("two sides returned different results for slice " + slice);
         }
         return done.operations() * 1e9 / nanos;
     }

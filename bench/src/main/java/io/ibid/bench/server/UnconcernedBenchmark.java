@@ -41,7 +41,8 @@ record UnconcernedBenchmark(String name, Filter filter, int few, int some, int m
                 }
             }
             Rounds rounds = Rounds.take(
-                    new Settings(settings.rounds(), Duration.ZERO, settings.large(), settings.folder()),
+                    new Settings(
+                            settings.rounds(), Duration.ZERO, settings.large(), settings.folder(), settings.stores()),
                     1,
                     Better.LOWER,
                     sides);

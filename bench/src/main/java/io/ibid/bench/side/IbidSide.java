@@ -2,6 +2,7 @@ package io.ibid.bench.side;
 
 import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents.Document;
+import io.ibid.bench.StoreVariant;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
@@ -24,9 +25,13 @@ public final class IbidSide implements QuerySide {
     private final AtomicLong acknowledged = new AtomicLong();
 
     public IbidSide(Path folder, Profile profile) {
+        this(folder, profile, StoreVariant.ROCKSDB);
+    }
+
+    public IbidSide(Path folder, Profile profile, StoreVariant store) {
         DatabaseOptions small = DatabaseOptions.peer(folder, "bench");
-        database = OpenDatabase.open(
-                new DatabaseOptions(folder, "bench", profile, false, small.workers(), small.environment()));
+        database = OpenDatabase.open(store.chosenIn(
+                new DatabaseOptions(folder, "bench", profile, false, small.workers(), small.environment())));
         syncsBefore = database.syncs();
     }
 
@@ -48,6 +53,15 @@ public final class IbidSide implements QuerySide {
                 .build();
         if (write("UPDATE orders SET counter = :value WHERE _id = :id", arguments) != 1) {
             throw new BenchmarkFailure("Ibid did not find " + id);
+        }
+    }
+
+    @Override
+    public void delete(List<String> ids) {
+        Value all = new Value.Array(ids.stream().<Value>map(Value::of).toList());
+        long deleted = write("DELETE FROM orders WHERE _id IN :ids", arguments("ids", all));
+        if (deleted != ids.size()) {
+            throw new BenchmarkFailure("Ibid deleted " + deleted + " documents of " + ids.size());
         }
     }
 

@@ -43,7 +43,7 @@ public final class RocksSide implements QuerySide {
 
     private final PutSizes sizes;
     private final boolean hasIndexes;
-    private final BloomFilter filter = new BloomFilter(10);
+    private final BloomFilter filter = new BloomFilter(16);
     private final Options options;
     private final WriteOptions durable = new WriteOptions().setSync(true);
     private final RocksDB database;
@@ -121,6 +121,23 @@ public final class RocksSide implements QuerySide {
     @Override
     public void update(String id, long value) {
         rewrite(List.of(id));
+    }
+
+    @Override
+    public void delete(List<String> ids) {
+        long commit = commits.incrementAndGet();
+        try (WriteBatch batch = new WriteBatch()) {
+            for (String id : ids) {
+                byte[] key = sizes.documentKey(id);
+                get(key);
+                batch.delete(key);
+                batch.delete(sizes.changeKey(commit - 1, id));
+                batch.put(sizes.changeKey(commit, id), sizes.changeValue());
+            }
+            write(batch, commit);
+        } catch (RocksDBException cause) {
+            throw failure(cause);
+        }
     }
 
     @Override

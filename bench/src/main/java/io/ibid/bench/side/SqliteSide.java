@@ -22,8 +22,6 @@ import java.util.List;
  * turns, which is faster than one connection each: those find the database busy and sleep.
  */
 public final class SqliteSide implements QuerySide {
-    private static final long CACHE_KIB =
-            Math.min(128 << 10, Runtime.getRuntime().maxMemory() / 32 >> 10);
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final String PRICE = "document ->> '$.price'";
     private static final String OF_QUANTITY =
@@ -59,6 +57,7 @@ public final class SqliteSide implements QuerySide {
     private final Connection connection;
     private final PreparedStatement insert;
     private final PreparedStatement updateById;
+    private final PreparedStatement deleteById;
     private final PreparedStatement byId;
     private final PreparedStatement equal;
     private final PreparedStatement covered;
@@ -69,13 +68,19 @@ public final class SqliteSide implements QuerySide {
     private final PreparedStatement update;
 
     public SqliteSide(Path folder, Layout layout) {
+        this(folder, layout, 1);
+    }
+
+    /** @param databases how many of ours share the page caches' sixteenth of the heap, of which one gets at most half */
+    public SqliteSide(Path folder, Layout layout, int databases) {
+        long cacheKib = Math.min(128 << 10, Runtime.getRuntime().maxMemory() / 16 / Math.max(2, databases) >> 10);
         Path file = folder.resolve("bench.sqlite");
         try {
             Files.createDirectories(folder);
             connection = DriverManager.getConnection("jdbc:sqlite:" + file);
             execute("PRAGMA journal_mode=WAL");
             execute("PRAGMA synchronous=FULL");
-            execute("PRAGMA cache_size=-" + CACHE_KIB);
+            execute("PRAGMA cache_size=-" + cacheKib);
             execute("CREATE TABLE orders (id TEXT PRIMARY KEY NOT NULL, document " + layout.columnType);
             connection.setAutoCommit(false);
             String whole = "SELECT " + layout.read;
@@ -83,6 +88,7 @@ public final class SqliteSide implements QuerySide {
             insert =
                     connection.prepareStatement("INSERT INTO orders (id, document) VALUES (?, " + layout.written + ")");
             updateById = connection.prepareStatement(set + "(document, '$.counter', ?) WHERE id = ?");
+            deleteById = connection.prepareStatement("DELETE FROM orders WHERE id = ?");
             byId = connection.prepareStatement(whole + " FROM orders WHERE id = ?");
             equal = connection.prepareStatement(whole + OF_QUANTITY);
             covered = connection.prepareStatement("SELECT id, " + PRICE + OF_QUANTITY);
@@ -134,6 +140,21 @@ public final class SqliteSide implements QuerySide {
             updateById.setString(2, id);
             if (updateById.executeUpdate() != 1) {
                 throw new BenchmarkFailure("SQLite did not find " + id);
+            }
+            connection.commit();
+        } catch (SQLException cause) {
+            throw failure(cause);
+        }
+    }
+
+    @Override
+    public synchronized void delete(List<String> ids) {
+        try {
+            for (String id : ids) {
+                deleteById.setString(1, id);
+                if (deleteById.executeUpdate() != 1) {
+                    throw new BenchmarkFailure("SQLite did not find " + id);
+                }
             }
             connection.commit();
         } catch (SQLException cause) {

@@ -13,6 +13,9 @@ public interface StoreSide extends AutoCloseable {
     /** Sets the field {@code counter} of one document, durably. */
     void update(String id, long value);
 
+    /** Deletes documents in one durable transaction. */
+    void delete(List<String> ids);
+
     /** Reads one document by id and all of its fields; returns how many top-level fields there were. */
     int select(String id);
 

@@ -15,7 +15,12 @@ public final class StoreBenchmarks {
     public static List<Benchmark> all() {
         List<Benchmark> rows = new ArrayList<>(of(Profile.SMALL, ""));
         rows.addAll(of(Profile.SERVER, "-server"));
+        rows.add(disk(100_000));
         return rows;
+    }
+
+    public static Benchmark disk(int documents) {
+        return new DiskBenchmark("store/disk", documents);
     }
 
     private static List<Benchmark> of(Profile profile, String suffix) {
@@ -44,6 +49,12 @@ public final class StoreBenchmarks {
                         settings -> new StoreWork.Update(
                                 THREADS, settings.size(10_000, 100_000), settings.size(800, 5_000)),
                         3.0,
+                        null),
+                new WorkBenchmark(
+                        "store/delete-100" + suffix,
+                        profile,
+                        settings -> new StoreWork.Delete(settings.size(20_000, 200_000), settings.size(10, 50), 100),
+                        null,
                         null),
                 new WorkBenchmark(
                         "store/select-by-id" + suffix,

@@ -4,12 +4,15 @@ import io.ibid.bench.BenchmarkFailure;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Documents.Document;
 import io.ibid.bench.side.StoreSide;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 
 /**
  * What a side does in one slice, in documents per second. The same slice gives every side the same documents, made before
@@ -83,6 +86,33 @@ sealed interface StoreWork {
                 Random random = new Random(slice * 100L + thread);
                 for (int i = thread; i < updates; i += threads) {
                     side.update(ids.get(random.nextInt(ids.size())), i + 1);
+                }
+            });
+        }
+    }
+
+    /** Deletes the oldest documents, so many a transaction. As many new ones are inserted before the clock starts. */
+    record Delete(int loaded, int transactions, int documentsEach, Map<StoreSide, Queue<String>> stored)
+            implements StoreWork {
+        Delete(int loaded, int transactions, int documentsEach) {
+            this(loaded, transactions, documentsEach, new HashMap<>());
+        }
+
+        @Override
+        public int threads() {
+            return 1;
+        }
+
+        @Override
+        public double measure(StoreSide side, int slice) throws InterruptedException {
+            Queue<String> ids = stored.computeIfAbsent(side, unused -> new ArrayDeque<>(Documents.loadedIds(loaded)));
+            List<Document> added = new Documents(1_000 + slice).next(transactions * documentsEach);
+            side.insert(added);
+            added.forEach(document -> ids.add(document.id()));
+            return perSecond(added.size(), 1, thread -> {
+                for (int i = 0; i < transactions; i++) {
+                    side.delete(
+                            Stream.generate(ids::remove).limit(documentsEach).toList());
                 }
             });
         }

@@ -4,8 +4,10 @@ import io.ibid.bench.Benchmark;
 import io.ibid.bench.Better;
 import io.ibid.bench.Documents;
 import io.ibid.bench.Measurement;
+import io.ibid.bench.Resources;
 import io.ibid.bench.Rounds;
 import io.ibid.bench.Settings;
+import io.ibid.bench.StoreVariant;
 import io.ibid.bench.side.IbidSide;
 import io.ibid.bench.side.PutSizes;
 import io.ibid.bench.side.RocksSide;
@@ -20,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One kind of work, done by ours, by SQLite with either kind of table, and by RocksDB alone.
+ * One kind of work, done by ours on each store, by SQLite with either kind of table, and by RocksDB alone.
  *
  * @param work made for each run, by its settings
  * @param sqliteGoal what the ratio to the better SQLite must reach
@@ -34,9 +36,6 @@ record WorkBenchmark(
         @Nullable Double rocksGoal)
         implements Benchmark {
 
-    private static final int SQLITE_ROWID = 1;
-    private static final int SQLITE_TREE = 2;
-    private static final int ROCKS = 3;
     private static final String UNIT = "docs/s";
     private static final int SQLITE_FRAME_BYTES = 4096 + 24;
     private static final int SLICES = 4;
@@ -50,12 +49,17 @@ record WorkBenchmark(
         Documents probes = new Documents(PROBE_SEED);
         DiskFloor rowidFloor = new DiskFloor(folder.resolve("floor-rowid"), commitBytes(job));
         DiskFloor treeFloor = new DiskFloor(folder.resolve("floor-tree"), commitBytes(job));
-        try (IbidSide ours = new IbidSide(folder.resolve("ours"), profile);
+        try (Resources ours = new Resources();
                 SqliteSide rowid = new SqliteSide(folder.resolve("sqlite-rowid"), SqliteSide.Layout.TEXT);
                 SqliteSide tree = new SqliteSide(folder.resolve("sqlite-tree"), SqliteSide.Layout.TEXT_WITHOUT_ROWID);
                 RocksSide rocks = new RocksSide(folder.resolve("rocksdb"), profile, sizes, false)) {
+            List<StoreSide> sides = new ArrayList<>();
+            for (StoreVariant store : settings.stores()) {
+                sides.add(ours.add(new IbidSide(folder.resolve(store.name("ours")), profile, store)));
+            }
+            sides.addAll(List.of(rowid, tree, rocks));
             List<Rounds.Side> turns = new ArrayList<>();
-            for (StoreSide side : List.of(ours, rowid, tree, rocks)) {
+            for (StoreSide side : sides) {
                 Documents.load(job.loaded(), side::insert);
                 side.checkDurability(1);
                 turns.add(slice -> {
@@ -69,14 +73,17 @@ record WorkBenchmark(
                     return value;
                 });
             }
-            Rounds rounds = Rounds.take(settings, SLICES, Better.HIGHER, turns);
-            int better = rounds.best(Better.HIGHER, SQLITE_ROWID, SQLITE_TREE);
+            Rounds rounds = Rounds.takeOnStores(settings, SLICES, Better.HIGHER, turns);
+            int better = rounds.best(Better.HIGHER, sides.indexOf(rowid), sides.indexOf(tree));
             if (job.writes()) {
-                (better == SQLITE_ROWID ? rowidFloor : treeFloor).check("SQLite");
+                (better == sides.indexOf(rowid) ? rowidFloor : treeFloor).check("SQLite");
             }
-            return List.of(
-                    rounds.compare(name, "sqlite", better, UNIT, Better.HIGHER, sqliteGoal),
-                    rounds.compare(name, "rocksdb", ROCKS, UNIT, Better.HIGHER, rocksGoal));
+            List<Measurement> lines = new ArrayList<>();
+            lines.add(rounds.compare(name, "sqlite", better, UNIT, Better.HIGHER, sqliteGoal));
+            lines.add(rounds.compare(name, "rocksdb", sides.indexOf(rocks), UNIT, Better.HIGHER, rocksGoal));
+            lines.addAll(StoreVariant.compare(
+                    settings.stores(), rounds, name, UNIT, Better.HIGHER, StoreVariant.SPEED_GOAL));
+            return lines;
         }
     }
 

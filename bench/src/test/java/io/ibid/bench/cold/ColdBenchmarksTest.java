@@ -22,7 +22,15 @@ final class ColdBenchmarksTest {
     @Test
     void the_rows_have_the_names_that_scripts_ask_for() {
         assertThat(ColdBenchmarks.all().stream().map(Benchmark::name))
-                .containsExactly("cold/open", "cold/first-10k", "cold/first-100k", "cold/update", "cold/memory");
+                .containsExactly(
+                        "cold/open",
+                        "cold/first-10k",
+                        "cold/first-100k",
+                        "cold/small-heap",
+                        "cold/update",
+                        "cold/memory",
+                        "cold/growth",
+                        "cold/wake-ups");
     }
 
     @Test
@@ -41,5 +49,27 @@ final class ColdBenchmarksTest {
     void resident_memory_is_that_of_a_jvm() throws IOException, InterruptedException {
         List<Measurement> lines = new MemoryBenchmark("cold/test", 100).run(Settings.trial(folder));
         assertThat(lines.getFirst().value()).isBetween(30.0, 1_000.0);
+    }
+
+    /** The heap is too small to stage or commit the documents in memory. */
+    @Test
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    void a_first_sync_writes_at_most_three_times_its_documents() throws IOException, InterruptedException {
+        assertThat(FirstSyncBenchmark.withSmallHeap("cold/test", 50_000)
+                        .run(Settings.trial(folder).withAllStores()))
+                .filteredOn(line -> line.bench().contains("-written"))
+                .hasSize(3)
+                .allSatisfy(line -> assertThat(line.value()).isBetween(0.8, 3.0));
+    }
+
+    @Test
+    @Tag("long")
+    @EnabledOnOs(OS.LINUX)
+    void an_idle_device_in_the_background_wakes_less_than_once_a_second() throws IOException, InterruptedException {
+        assertThat(new WakeUpBenchmark("cold/test").run(Settings.trial(folder).withAllStores()))
+                .filteredOn(line -> !line.bench().contains("-jvm"))
+                .hasSize(3)
+                .allSatisfy(line -> assertThat(line.value()).isStrictlyBetween(0.0, 1.0));
     }
 }

@@ -50,7 +50,8 @@ final class StoreSideTest {
             side.insert(documents);
             side.update(documents.get(3).id(), 5);
             assertThat(side.select(documents.get(3).id())).isEqualTo(Documents.FIELDS);
-            assertThatThrownBy(() -> side.select("absent")).isInstanceOf(BenchmarkFailure.class);
+            side.delete(List.of(documents.get(3).id(), documents.get(4).id()));
+            assertThatThrownBy(() -> side.select(documents.get(3).id())).isInstanceOf(BenchmarkFailure.class);
             side.checkDurability(1);
         }
     }
