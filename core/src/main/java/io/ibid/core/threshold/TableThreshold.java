@@ -17,6 +17,9 @@ public enum TableThreshold implements Threshold {
     /** One merge reads at most this many runs. */
     MERGE_RUNS_MAX(Range.tunable(64, 4, 8)),
 
+    /** All runs are merged when this share of their bytes is dead. */
+    MERGE_DEAD_PERCENT(Range.tunable(20, 10, 20)),
+
     /** A merge gives up its thread after reading this much. */
     MERGE_STEP_BYTES(Range.tunable(1 << 20, 1 << 10, 16 << 10)),
 

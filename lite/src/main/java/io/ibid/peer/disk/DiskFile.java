@@ -6,6 +6,7 @@ import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Open twice, because each of Java's ways to a file lacks something: a {@code FileChannel} is closed when a thread is interrupted that
@@ -13,17 +14,22 @@ import java.nio.file.StandardOpenOption;
  * asynchronous channel writes on a thread of its own.
  */
 final class DiskFile implements OpenFile {
+    private final Path file;
     private final RandomAccessFile content;
-    private final AsynchronousFileChannel disk;
+
+    /** Absent while the file is only read. */
+    private @Nullable AsynchronousFileChannel disk;
 
     DiskFile(Path file) throws IOException {
+        this.file = file;
         content = new RandomAccessFile(file.toFile(), "rw");
-        try {
+    }
+
+    private synchronized AsynchronousFileChannel openChannel() throws IOException {
+        if (disk == null) {
             disk = AsynchronousFileChannel.open(file, StandardOpenOption.WRITE);
-        } catch (IOException | RuntimeException cause) {
-            content.close();
-            throw cause;
         }
+        return disk;
     }
 
     @Override
@@ -43,6 +49,7 @@ final class DiskFile implements OpenFile {
     @Override
     public synchronized void write(long position, byte[] from, int length) throws IOException {
         content.seek(position);
+        openChannel(); // an fsync may miss the errors of writes from before its descriptor was opened
         content.write(from, 0, length);
     }
 
@@ -53,12 +60,12 @@ final class DiskFile implements OpenFile {
 
     @Override
     public void force() throws IOException {
-        disk.force(false);
+        openChannel().force(false);
     }
 
     @Override
     public synchronized void close() throws IOException {
-        try (disk) {
+        try (AsynchronousFileChannel channel = disk) {
             content.close();
         }
     }

@@ -3,17 +3,25 @@ package io.ibid.peer.encryption;
 import io.ibid.core.storage.file.FileCipher;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.crypto.BadPaddingException;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
+import org.jspecify.annotations.Nullable;
 
 /** The platform's AES-256-GCM under one key, with the position as the nonce. Thread-safe. */
 final class AesGcm implements FileCipher {
     static final int TAG_BYTES = 16;
 
     private static final ThreadLocal<Cipher> OF_THREAD = ThreadLocal.withInitial(AesGcm::newCipher);
+
+    /** A provider may keep a buffer of the largest message, so larger ones do not use {@link #opener}. */
+    private static final int OPENER_BYTES_MAX = 16 << 10;
+
+    /** Keeps this key's schedule. The thread's cipher would compute it again whenever a read moves to another file. */
+    private final AtomicReference<@Nullable Cipher> opener = new AtomicReference<>();
 
     private final SecretKeySpec key;
     private final Supplier<Cipher> ciphers;
@@ -48,7 +56,7 @@ final class AesGcm implements FileCipher {
     @Override
     public void seal(long position, byte[] plain, int length, byte[] sealed, int offset) {
         try {
-            start(Cipher.ENCRYPT_MODE, position, length).doFinal(plain, 0, length, sealed, offset);
+            start(ciphers.get(), Cipher.ENCRYPT_MODE, position, length).doFinal(plain, 0, length, sealed, offset);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("cannot encrypt with AES-GCM: " + e, e);
         }
@@ -56,8 +64,19 @@ final class AesGcm implements FileCipher {
 
     @Override
     public boolean open(long position, byte[] sealed, int offset, int length, byte[] plain) {
+        if (length > OPENER_BYTES_MAX) {
+            return open(ciphers.get(), position, sealed, offset, length, plain);
+        }
+        Cipher spare = opener.getAndSet(null);
+        Cipher cipher = spare != null ? spare : newCipher();
+        boolean isAuthentic = open(cipher, position, sealed, offset, length, plain);
+        opener.lazySet(cipher);
+        return isAuthentic;
+    }
+
+    private boolean open(Cipher cipher, long position, byte[] sealed, int offset, int length, byte[] plain) {
         try {
-            Cipher cipher = start(Cipher.DECRYPT_MODE, position, length);
+            start(cipher, Cipher.DECRYPT_MODE, position, length);
             if (cipher.getOutputSize(length) <= plain.length) {
                 cipher.doFinal(sealed, offset, length, plain, 0);
             } else { // a provider may demand space for the tag too
@@ -71,9 +90,8 @@ final class AesGcm implements FileCipher {
         }
     }
 
-    private Cipher start(int mode, long position, int length) throws GeneralSecurityException {
+    private Cipher start(Cipher cipher, int mode, long position, int length) throws GeneralSecurityException {
         byte[] nonce = ByteBuffer.allocate(12).putLong(4, position).array();
-        Cipher cipher = ciphers.get();
         cipher.init(mode, key, new GCMParameterSpec(8 * TAG_BYTES, nonce));
         CipherWarmUp.count(cipher, length);
         return cipher;

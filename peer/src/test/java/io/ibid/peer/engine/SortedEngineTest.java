@@ -3,6 +3,8 @@ package io.ibid.peer.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
+import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.StoreCipher;
@@ -12,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,6 +33,43 @@ class SortedEngineTest {
                 .arguments(folder)
                 .run();
         assertThat(result.code()).as(result.output()).isZero();
+    }
+
+    @Test
+    void many_runs_of_large_values_are_read_and_merged_in_a_small_heap_by_an_interrupted_thread(@TempDir Path folder)
+            throws Exception {
+        Command.Result result = Command.java(LargeValues.class, "-Xmx24m", "-XX:+UseSerialGC")
+                .arguments(folder)
+                .run();
+        assertThat(result.code()).as(result.output()).isZero();
+        assertThat(result.output()).doesNotContain("OutOfMemoryError");
+    }
+
+    static final class LargeValues {
+        private static final int RUNS = 60;
+        private static final int VALUE_BYTES = 500_000;
+
+        public static void main(String[] arguments) {
+            try (Storage storage = new SortedEngine(StoreCipher.NONE).open(Path.of(arguments[0]), Profile.SMALL);
+                    BulkWrite bulk = Objects.requireNonNull(storage.startBulkWrite(Long.MAX_VALUE))) {
+                Thread.currentThread().interrupt();
+                for (int i = 0; i < RUNS; i++) {
+                    Batch batch = new Batch();
+                    batch.put(key(i), new byte[VALUE_BYTES]);
+                    batch.put(key(RUNS), new byte[0]);
+                    bulk.add(batch);
+                }
+                bulk.commit();
+                try (Snapshot snapshot = storage.snapshot();
+                        Cursor cursor = snapshot.scan(key(0), key(RUNS), false)) {
+                    for (int i = 0; i < RUNS; i++) {
+                        assertThat(cursor.nextValue(new byte[0])).isEqualTo(VALUE_BYTES);
+                    }
+                }
+                storage.erase(List.of(new byte[0])); // closing then completes the merge
+            }
+            assertThat(Thread.interrupted()).isTrue();
+        }
     }
 
     public static void main(String[] arguments) {

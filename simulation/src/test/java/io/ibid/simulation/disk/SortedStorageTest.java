@@ -7,6 +7,7 @@ import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.StoreCipher;
@@ -18,6 +19,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -97,6 +99,29 @@ class SortedStorageTest {
             assertThat(storage.sizeBytes()).isBetween(BYTES / 2, folder.usedBytes());
             assertThat(newest.get(key(0))).hasSize(VALUE_BYTES);
         }
+    }
+
+    @Test
+    void a_merge_that_does_not_fit_leaves_the_free_space_to_the_removals_that_make_it_fit() {
+        try (BulkWrite bulk = Objects.requireNonNull(storage.startBulkWrite(Long.MAX_VALUE))) {
+            for (int i = 0; i < ENTRIES; i += 500) {
+                bulk.add(puts(i, i + 500));
+            }
+            bulk.commit();
+        }
+        folder.setCapacity(folder.usedBytes() + BYTES / 4);
+        background.runAll();
+        assertThat(warnings).isEmpty();
+        storage.erase(List.of(new byte[0]));
+        Random random = new Random(0);
+        for (int step = 0; step < 30; step++) {
+            background.runOne(random);
+        }
+        assertThat(warnings).singleElement().asString().contains("no space left");
+        assertThat(folder.freeBytes()).isEqualTo(BYTES / 4);
+        removeAllBut(ENTRIES / 10);
+        background.runAll();
+        assertThat(folder.usedBytes()).isLessThan(BYTES / 8);
     }
 
     @Test

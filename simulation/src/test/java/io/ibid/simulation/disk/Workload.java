@@ -34,7 +34,8 @@ final class Workload {
     }
 
     private byte[] value() {
-        byte[] value = new byte[random.nextInt(random.nextInt(30) == 0 ? 3_000 : 120)];
+        byte[] value = new byte
+                [random.nextInt(random.nextInt(30) == 0 ? 3_000 : 120) + (random.nextInt(400) == 0 ? 16_300 : 0)];
         random.nextBytes(value);
         return value;
     }

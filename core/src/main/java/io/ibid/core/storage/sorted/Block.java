@@ -2,6 +2,7 @@ package io.ibid.core.storage.sorted;
 
 import io.ibid.core.storage.Memtable;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sorted entries that are searched without decoding them. Immutable.
@@ -76,8 +77,14 @@ final class Block {
         return isTombstone(entry) ? Memtable.TOMBSTONE : Arrays.copyOfRange(bytes, valueOffset(entry), end(entry));
     }
 
+    /** As {@link Memtable#get}. */
+    byte @Nullable [] get(byte[] key) {
+        int entry = find(key);
+        return entry < 0 ? null : value(entry);
+    }
+
     /** The entry with this key; if it is absent, {@code -1 -} where it would be. */
-    int find(byte[] key) {
+    private int find(byte[] key) {
         int order = Arrays.compareUnsigned(bytes, 0, prefixLength, key, 0, Math.min(prefixLength, key.length));
         if (order != 0) {
             return order > 0 ? -1 : -1 - size;

@@ -98,8 +98,8 @@ final class BlockCache {
     }
 
     /** Whether a data block that a lookup has missed should be added. */
-    boolean admits(int bytes) {
-        return bytes <= BlockBuilder.BYTES_MAX && (!isFull || ++misses % ADMISSION_INTERVAL == 0);
+    boolean admits(Frame frame) {
+        return !frame.isLarge() && (!isFull || ++misses % ADMISSION_INTERVAL == 0);
     }
 
     synchronized void add(@Nullable Entry[] slots, int slot, byte[] bytes, boolean isData) {

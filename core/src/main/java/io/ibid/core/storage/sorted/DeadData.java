@@ -2,6 +2,7 @@ package io.ibid.core.storage.sorted;
 
 import io.ibid.core.storage.Memtable;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.TableThreshold;
 import java.util.List;
 
 /**
@@ -19,8 +20,8 @@ final class DeadData {
             return false;
         }
         long deadBytes = estimateBytes(view);
-        return DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(deadBytes)
-                && DiskThreshold.RECLAIM_DEAD_PERCENT.isReachedBy(100 * deadBytes / bytes);
+        return TableThreshold.MERGE_DEAD_PERCENT.isReachedBy(100 * deadBytes / bytes)
+                && DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(deadBytes);
     }
 
     private static long estimateBytes(View view) {

@@ -9,6 +9,8 @@ import java.io.IOException;
 
 /** The errors of a store, which name its folder. */
 final class Failures {
+    static final String DISK_FULL = "the disk is full: ";
+
     private Failures() {}
 
     /** @param fault such as "is missing" */
@@ -20,7 +22,10 @@ final class Failures {
 
     /** @param action an infinitive, such as "write to" */
     static IbidException of(Folder folder, String action, IOException cause) {
-        String reason = DiskThreshold.DISK_FULL_BYTES.isReachedBy(folder.freeBytes()) ? "" : "the disk is full: ";
+        String reason = String.valueOf(cause.getMessage()).startsWith(DISK_FULL)
+                        || DiskThreshold.DISK_FULL_BYTES.isReachedBy(folder.freeBytes())
+                ? ""
+                : DISK_FULL;
         return new IbidException(
                 ErrorCode.STORE_BACKEND,
                 "cannot " + action + " the store " + folder + ": " + reason + cause.getMessage(),

@@ -12,6 +12,8 @@ import java.nio.ByteBuffer;
 record Frame(long offset, int length) {
     static final int HEADER_BYTES = 8;
 
+    private static final int LARGE_BYTES = 16 << 10;
+
     static Frame decode(Decoder in) {
         return new Frame(in.number(), in.count());
     }
@@ -22,6 +24,11 @@ record Frame(long offset, int length) {
 
     long end() {
         return offset + length;
+    }
+
+    /** A large data block has only one entry, whose key is therefore in the index. */
+    boolean isLarge() {
+        return length > LARGE_BYTES;
     }
 
     long header(boolean isData) {

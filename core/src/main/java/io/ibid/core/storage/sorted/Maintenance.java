@@ -167,6 +167,7 @@ final class Maintenance {
             storage.checkpoint();
         }
         if (merges.isFullPending()) {
+            storage.checkpoint(); // if the merge lacks space, it needs that of the journal, and the newest removals
             scheduleReview();
         } else {
             reclaim();

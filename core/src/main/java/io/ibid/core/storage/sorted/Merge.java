@@ -19,6 +19,9 @@ final class Merge implements AutoCloseable {
     /** A table below this part of the target size is rewritten in any case, so that small files do not pile up. */
     private static final int SMALL_TABLE_DIVISOR = 4;
 
+    /** A merge that has not finished keeps none of the last so many free bytes: the writes that evict data need them. */
+    private static final int RESERVED_BYTES = 16 << 20;
+
     private final TableFiles tables;
     private final Catalog catalog;
     private final List<Run> inputs;
@@ -27,6 +30,12 @@ final class Merge implements AutoCloseable {
     private final long recency;
     private final List<Table> output = new ArrayList<>();
     private @Nullable TableWriter writer;
+
+    /** By how much its commits may enlarge the store. */
+    private final long spareBytes;
+
+    /** The size at which the output table should end. */
+    private long commitAtBytes;
 
     // Its place in the store's list of runs. Meanwhile only newer runs change.
     private final int start;
@@ -38,6 +47,7 @@ final class Merge implements AutoCloseable {
         this.inputs = List.copyOf(inputs);
         this.start = start;
         this.tableBytes = tableBytes;
+        spareBytes = Math.max(0, tables.folder.freeBytes() - RESERVED_BYTES);
         end = start + inputs.size();
         recency = inputs.stream()
                 .flatMap(run -> run.tables.stream())
@@ -65,11 +75,14 @@ final class Merge implements AutoCloseable {
             }
             RunSource source = sources.source();
             boolean keepsTable = source.isAtStartOfTable() && canKeep(source.table());
-            if (writer != null && (keepsTable || writer.bytes() >= tableBytes)) {
-                commit(key);
-                return false;
+            if (writer != null && (keepsTable || writer.bytes() >= commitAtBytes)) {
+                if (growthBytes(key) + writer.bytes() <= spareBytes) {
+                    commit(key);
+                    return false;
+                }
+                commitAtBytes = writer.bytes() + writer.bytes() / 8 + 1;
             }
-            if (keepsTable) {
+            if (keepsTable && writer == null) {
                 output.add(source.table());
                 sources.replaceTop(source.seek(SortedArrays.behind(source.table().lastKey)));
             } else {
@@ -79,6 +92,14 @@ final class Merge implements AutoCloseable {
         }
         commit(null);
         return true;
+    }
+
+    /** The finished output, less the input tables that lie wholly below this key. */
+    private long growthBytes(byte[] nextKey) {
+        return output.stream().mapToLong(Table::bytes).sum()
+                - inputs.stream()
+                        .mapToLong(input -> input.bytes - input.from(nextKey).bytes)
+                        .sum();
     }
 
     /** Moves past the key in all inputs, and returns the size of these entries. */
@@ -108,6 +129,7 @@ final class Merge implements AutoCloseable {
         }
         if (writer == null) {
             writer = tables.create(recency);
+            commitAtBytes = Math.min(tableBytes, tables.folder.freeBytes() / 4);
         }
         writer.add(key, source);
     }

@@ -112,20 +112,24 @@ final class Merges implements AutoCloseable {
         }
     }
 
-    /** Starts the widest merge without a dominant run, and of those the smallest. */
+    /** Starts the widest merge that has no dominant run and fits on the disk, and of those the smallest. */
     private void startTiered(List<Run> runs) {
+        long freeBytes = tables.folder.freeBytes();
         int bestStart = 0;
         int bestWidth = 0;
         long bestBytes = 0;
         for (int start = firstWaiting(); start < runs.size(); start++) {
             long bytes = 0;
             long largest = 0;
+            long neededBytes = 0;
             int widthMax = TableThreshold.MERGE_RUNS_MAX.cap(runs.size() - start);
             for (int width = 1; width <= widthMax; width++) {
-                bytes += runs.get(start + width - 1).bytes;
-                largest = Math.max(largest, runs.get(start + width - 1).bytes);
+                Run run = runs.get(start + width - 1);
+                bytes += run.bytes;
+                neededBytes += 2 * run.largestTableBytes;
+                largest = Math.max(largest, run.bytes);
                 boolean isBetter = width > bestWidth || (width == bestWidth && bytes < bestBytes);
-                if (isBetter && 100 * largest <= DOMINANT_PERCENT * bytes) {
+                if (isBetter && 100 * largest <= DOMINANT_PERCENT * bytes && neededBytes <= freeBytes) {
                     bestStart = start;
                     bestWidth = width;
                     bestBytes = bytes;

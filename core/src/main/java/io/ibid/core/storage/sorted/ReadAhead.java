@@ -43,8 +43,7 @@ final class ReadAhead {
         return new Block(plain, wanted.open(frame, true, sealed, (int) (frame.offset() - from), plain));
     }
 
-    /** A buffer that one large value has stretched is not kept. */
     private static byte[] fitted(byte[] buffer, int length) {
-        return buffer.length >= length && buffer.length <= length + 2L * BYTES_MAX ? buffer : new byte[length + 512];
+        return buffer.length >= length ? buffer : new byte[length + 512];
     }
 }

@@ -18,6 +18,7 @@ final class Run {
 
     final List<Table> tables;
     final long bytes;
+    final long largestTableBytes;
     private final byte[][] lastKeys;
 
     Run(List<Table> tables) {
@@ -38,6 +39,7 @@ final class Run {
             sum += table.bytes();
         }
         bytes = sum;
+        largestTableBytes = tables.stream().mapToLong(Table::bytes).reduce(0, Math::max);
     }
 
     Descriptor descriptor() {

@@ -19,7 +19,13 @@ final class RunSource implements EntrySource {
     private int entry;
 
     private Block index = NO_BLOCK;
+
+    /** The entries of the current block, or 0 if there is none. */
+    private int entries;
+
+    /** A large block is read only when its value is wanted, or a scan of many runs would hold a large value of each. */
     private Block block = NO_BLOCK;
+
     private int blocksSinceSeek;
 
     /** @param runs how many runs are read side by side, and share the memory for reading ahead */
@@ -38,24 +44,25 @@ final class RunSource implements EntrySource {
             return direction > 0 ? null : enterTable(wantedTable - 1);
         }
         int wantedPartition = run.tables.get(wantedTable).partitionOf(key);
-        if (block.size() == 0 || wantedTable != table || wantedPartition != partition) {
+        if (entries == 0 || wantedTable != table || wantedPartition != partition) {
             table = wantedTable;
             loadIndex(wantedPartition);
         }
         int wantedPlace = index.ceiling(key);
-        if (block.size() == 0 || wantedPlace != place) {
+        if (entries <= 1 || wantedPlace != place) {
             loadBlock(wantedPlace);
         }
-        entry = block.ceiling(key);
+        entry = entries == 1 ? 0 : block.ceiling(key);
         return direction > 0 ? key() : next();
     }
 
     @Override
     public byte @Nullable [] next() {
-        if (hasNext(entry, block.size())) {
+        if (hasNext(entry, entries)) {
             entry += direction;
             return key();
         }
+        leaveBlock();
         if (hasNext(place, index.size())) {
             return enterBlock(place + direction);
         }
@@ -85,27 +92,45 @@ final class RunSource implements EntrySource {
 
     private byte @Nullable [] enterBlock(int next) {
         loadBlock(next);
-        entry = first(block.size());
+        entry = first(entries);
         return key();
     }
 
     private void loadIndex(int next) {
-        block = NO_BLOCK;
+        leaveBlock();
         partition = next;
         index = table().index(next);
     }
 
+    private void leaveBlock() {
+        block = NO_BLOCK;
+        entries = 0;
+    }
+
     private void loadBlock(int next) {
-        block = NO_BLOCK; // if the read fails, a later seek must not take the old block for this one
+        leaveBlock(); // if the read fails, a later seek must not take the old block for this one
         place = next;
+        Frame frame = Table.frame(index, place);
+        if (frame.isLarge()) {
+            entries = 1;
+            return;
+        }
         Block found = ++blocksSinceSeek <= CACHED_BLOCKS
                 ? table().block(partition, index, place)
                 : table().cachedBlock(partition, place);
-        block = found != null ? found : readAhead.read(table(), Table.frame(index, place), blocksSinceSeek);
+        block = found != null ? found : readAhead.read(table(), frame, blocksSinceSeek);
+        entries = block.size();
+    }
+
+    private Block block() {
+        if (block.size() == 0) {
+            block = table().block(partition, index, place);
+        }
+        return block;
     }
 
     private byte @Nullable [] key() {
-        byte[] key = block.key(entry);
+        byte[] key = entries == 1 ? index.key(place) : block.key(entry);
         return direction < 0 && run.hides(key) ? null : key;
     }
 
@@ -119,21 +144,21 @@ final class RunSource implements EntrySource {
 
     @Override
     public boolean isTombstone() {
-        return block.isTombstone(entry);
+        return block().isTombstone(entry);
     }
 
     @Override
     public byte[] valueArray() {
-        return block.array();
+        return block().array();
     }
 
     @Override
     public int valueOffset() {
-        return block.valueOffset(entry);
+        return block().valueOffset(entry);
     }
 
     @Override
     public int valueLength() {
-        return block.end(entry) - block.valueOffset(entry);
+        return block().end(entry) - block.valueOffset(entry);
     }
 }

@@ -52,6 +52,9 @@ public final class SortedStorage implements Storage {
 
     private volatile @Nullable Throwable defect;
 
+    /** The version at the last warning. Retries that fail without any progress are not reported again. */
+    private volatile @Nullable Version warnedAt;
+
     private SortedStorage(Folder folder, StoreOptions options, boolean isDurable) {
         this.folder = folder;
         this.options = options;
@@ -231,8 +234,10 @@ public final class SortedStorage implements Storage {
 
     @Override
     public void deferMerges(boolean isDeferred) {
-        merges.setDeferred(isDeferred);
-        maintenance.scheduleMerge();
+        if (merges.isDeferred() != isDeferred) {
+            merges.setDeferred(isDeferred);
+            maintenance.scheduleMerge();
+        }
     }
 
     @Override
@@ -281,6 +286,10 @@ public final class SortedStorage implements Storage {
             return true;
         } catch (IOException | RuntimeException | Error failure) {
             noteIfDefect(failure);
+            if (!hasDefect() && head.view().version().equals(warnedAt)) {
+                return false;
+            }
+            warnedAt = head.view().version();
             options.warnings()
                     .accept("A flush or merge of the store " + folder + " failed, and "
                             + (hasDefect() ? "the store rejects writes: " : "will be retried: ") + failure);

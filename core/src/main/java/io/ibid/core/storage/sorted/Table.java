@@ -87,9 +87,16 @@ final class Table {
             return null;
         }
         Block index = index(partition);
-        Block block = block(partition, index, index.ceiling(key));
-        int entry = block.find(key);
-        return entry < 0 ? null : block.value(entry);
+        int place = index.ceiling(key);
+        Block cached = blockIfAdmitted(partition, index, place);
+        if (cached != null) {
+            return cached.get(key);
+        }
+        Frame frame = frame(index, place);
+        byte[] plain = files.plainBuffer.take(frame.length());
+        byte[] value = new Block(plain, read(frame, true, plain)).get(key);
+        files.plainBuffer.giveBack(plain);
+        return value;
     }
 
     /** How many entries lie below a key that is at most {@link #lastKey}. */
@@ -151,25 +158,39 @@ final class Table {
         return bytes == null ? null : new Block(bytes, bytes.length);
     }
 
+    /** Returns a data block if the cache has it or takes it. */
+    private @Nullable Block blockIfAdmitted(int partition, Block index, int place) {
+        Block cached = cachedBlock(partition, place);
+        if (cached != null || !files.cache.admits(frame(index, place))) {
+            return cached;
+        }
+        byte[] bytes = read(frame(index, place), true);
+        files.cache.add(slots, partitions[partition].firstSlot + 2 + place, bytes, true);
+        return new Block(bytes, bytes.length);
+    }
+
     /** Reads a data block through the cache. */
     Block block(int partition, Block index, int place) {
-        Block cached = cachedBlock(partition, place);
+        Block cached = blockIfAdmitted(partition, index, place);
         if (cached != null) {
             return cached;
         }
         byte[] bytes = read(frame(index, place), true);
-        if (files.cache.admits(bytes.length)) {
-            files.cache.add(slots, partitions[partition].firstSlot + 2 + place, bytes, true);
-        }
         return new Block(bytes, bytes.length);
     }
 
     private byte[] read(Frame frame, boolean isData) {
-        byte[] sealed = new byte[frame.length()];
-        read(frame.offset(), sealed, sealed.length);
         byte[] plain = new byte[frame.plainLength(cipher)];
-        open(frame, isData, sealed, 0, plain);
+        read(frame, isData, plain);
         return plain;
+    }
+
+    private int read(Frame frame, boolean isData, byte[] plain) {
+        byte[] sealed = files.sealedBuffer.take(frame.length());
+        read(frame.offset(), sealed, frame.length());
+        int length = open(frame, isData, sealed, 0, plain);
+        files.sealedBuffer.giveBack(sealed);
+        return length;
     }
 
     void read(long offset, byte[] into, int length) {

@@ -16,6 +16,8 @@ final class TableFiles implements AutoCloseable {
     final Folder folder;
     final BlockCache cache;
     final boolean isDurable;
+    final SpareBuffer sealedBuffer = new SpareBuffer();
+    final SpareBuffer plainBuffer = new SpareBuffer();
 
     private final StoreOptions options;
     private final AtomicLong lastNumber = new AtomicLong();
@@ -52,14 +54,14 @@ final class TableFiles implements AutoCloseable {
         return runs;
     }
 
-    private Table open(Table.Descriptor descriptor) throws IOException {
+    Table open(Table.Descriptor descriptor) throws IOException {
         String name = descriptor.name().file();
         OpenFile file = folder.open(name);
         try {
             Table table = new Table(this, descriptor, file, options.cipher().forFile(name, descriptor.salt()));
             table.checkSalt();
             return register(table);
-        } catch (RuntimeException cause) {
+        } catch (RuntimeException | Error cause) {
             file.close();
             throw cause;
         }
@@ -80,7 +82,7 @@ final class TableFiles implements AutoCloseable {
         return lastNumber.get();
     }
 
-    synchronized Table register(Table table) {
+    private synchronized Table register(Table table) {
         open.add(table);
         options.memory().reserve(table.residentBytes());
         return table;

@@ -90,9 +90,11 @@ final class TableWriter implements AutoCloseable {
     private void finishBlock() throws IOException {
         long before = entries - data.size();
         Encoder block = data.finish();
-        Encoder value = append(block.array(), block.length(), true)
-                .encode(new Encoder(24))
-                .number(before);
+        Frame frame = append(block.array(), block.length(), true);
+        if (frame.isLarge() && entries - before > 1) {
+            throw new AssertionError("a large block of " + name.file() + " has several entries");
+        }
+        Encoder value = frame.encode(new Encoder(24)).number(before);
         index.add(lastKey, value.array(), 0, value.length());
     }
 
@@ -119,7 +121,7 @@ final class TableWriter implements AutoCloseable {
 
     private void writeBuffer() throws IOException {
         if (files.folder.freeBytes() < (long) buffer.length() + HEADROOM_BYTES) {
-            throw new IOException("no space left for the file " + name.file());
+            throw new IOException(Failures.DISK_FULL + "no space left for the file " + name.file());
         }
         file.write(writtenBytes, buffer.array(), buffer.length());
         writtenBytes += buffer.length();
@@ -141,7 +143,8 @@ final class TableWriter implements AutoCloseable {
         if (files.isDurable) {
             file.force();
         }
-        Table table = files.register(new Table(files, new Table.Descriptor(name, salt, frame), file, cipher));
+        file.close(); // a file that is only read may need fewer descriptors
+        Table table = files.open(new Table.Descriptor(name, salt, frame));
         isFinished = true;
         return table;
     }
