@@ -182,6 +182,7 @@ final class EncryptionTest {
         assertThat(folder()).doesNotExist();
         String photo = create(0);
         Files.writeString(folder().resolve("ditto_auth/logins.new"), SECRET);
+        Path foreign = Files.writeString(folder().resolve("ditto_logs/.DS_Store"), "not ours");
         byte[] deviceKey = Files.readAllBytes(folder().resolve("ditto_auth/device_key"));
         String[] secrets = {SECRET, photo, new String(deviceKey, ISO_8859_1)};
         assertThat(Planted.filesWith(root, secrets)).hasSizeGreaterThanOrEqualTo(6);
@@ -200,6 +201,7 @@ final class EncryptionTest {
         }
         KeyChange.decrypt(options(folder(), 2));
         assertThat(folder().resolve("ditto_auth/device_key")).hasBinaryContent(deviceKey);
+        assertThat(foreign).hasContent("not ours");
         assertWhole(0);
     }
 
@@ -233,6 +235,8 @@ final class EncryptionTest {
     void a_salvage_leaks_nothing_and_keeps_the_intact_lines_of_a_log() throws IOException {
         String photo = create(1);
         changeByteOf("ibid.log");
+        assertThatThrownBy(() -> KeyChange.decrypt(options(folder(), 1)))
+                .hasMessageContainingAll("ibid.log", "--salvage");
         assertThat(Salvage.run(options(folder(), 1)).losses())
                 .singleElement()
                 .asString()

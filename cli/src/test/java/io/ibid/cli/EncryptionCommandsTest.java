@@ -11,9 +11,11 @@ import io.ibid.DittoConfig;
 import io.ibid.DittoEncryptionKey;
 import io.ibid.DittoFactory;
 import io.ibid.cli.options.EncryptionKeyFile;
+import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Sha256;
 import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
@@ -37,6 +39,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -259,5 +263,35 @@ final class EncryptionCommandsTest {
         assertThat(ibid(1, "restore @backup --data @new --encryption-key @a.key"))
                 .contains("demo/store", "altered");
         assertThat(root.resolve("new")).doesNotExist();
+    }
+
+    @Test
+    void the_stored_folder_and_backup_open_whole() throws IOException {
+        Path stored = Path.of("src/test/resources/io/ibid/cli/encrypted");
+        Files.writeString(root.resolve("stored.key"), "0123456789abcdef".repeat(4));
+        try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(stored.resolve("scheme-1-killed.zip")))) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                Path file = root.resolve("killed").resolve(entry.getName());
+                if (entry.isDirectory()) {
+                    Files.createDirectories(file);
+                } else {
+                    Files.copy(zip, file);
+                }
+            }
+        }
+        ok(
+                "restore --data @restored --encryption-key @stored.key",
+                stored.resolve("scheme-1.backup").toString());
+        AttachmentId id = AttachmentId.parse("RUGvP9spEOSRVpTOc04z6uU0NVgn6-mdyXvmCoEJFX0M6w");
+        for (String data : List.of("killed", "restored")) {
+            ok("check --encryption-key @stored.key --data @" + data);
+            try (Served served = new Served(data, "stored.key");
+                    HeldContent photo = served.database.attachments().find(id).orElseThrow()) {
+                assertThat(ok("dql" + served.at(), "SELECT _id FROM notes WHERE n > 0"))
+                        .contains("in a table", "in the journal");
+                assertThat(ok("audit --format json" + served.at())).contains(SECRET);
+                assertThat(photo.read(0, PHOTO.length())).isEqualTo(PHOTO.getBytes(UTF_8));
+            }
+        }
     }
 }
