@@ -88,4 +88,14 @@ class ArgumentsAcceptanceTest extends OneInstance {
                 .isInstanceOf(NullPointerException.class)
                 .hasMessage("text");
     }
+
+    @Test
+    void a_float_has_its_shortest_digits_on_every_runtime() {
+        assertThat(ditto.store
+                        .execute("SELECT :n AS n FROM system:dual", Map.of("n", 2e23))
+                        .getItems()
+                        .getFirst()
+                        .getJsonString())
+                .isEqualTo("{\"n\":2e23}");
+    }
 }

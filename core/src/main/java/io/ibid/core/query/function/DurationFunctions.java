@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import io.ibid.core.platform.DoubleText;
 import io.ibid.core.value.Value;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -89,7 +90,7 @@ final class DurationFunctions {
         BigDecimal unit = unit(arguments);
         BigDecimal number = switch (arguments[0]) {
             case Value.Int whole -> BigDecimal.valueOf(whole.value());
-            case Value.Float real when Double.isFinite(real.value()) -> BigDecimal.valueOf(real.value());
+            case Value.Float real when Double.isFinite(real.value()) -> new BigDecimal(DoubleText.of(real.value()));
             default -> null;
         };
         if (unit == null || number == null) {

@@ -1,5 +1,6 @@
 package io.ibid.core.query.syntax;
 
+import io.ibid.core.platform.DoubleText;
 import io.ibid.core.value.Value;
 import java.util.List;
 
@@ -30,7 +31,7 @@ public final class Notation {
             case Value.Null none -> out.append("NULL");
             case Value.Bool bool -> out.append(bool.value() ? "TRUE" : "FALSE");
             case Value.Int number -> out.append(number.value());
-            case Value.Float number -> out.append(number.value());
+            case Value.Float number -> out.append(DoubleText.of(number.value()));
             case Value.Text text -> text(out, text.value());
             case Value.Binary binary -> throw new AssertionError("binary values cannot be written in a statement");
             case Value.Array array -> {
