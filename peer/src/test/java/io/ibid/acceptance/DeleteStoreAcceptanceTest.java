@@ -9,6 +9,7 @@ import io.ibid.DittoFactory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,7 +72,15 @@ class DeleteStoreAcceptanceTest extends OneInstance {
     void the_next_open_completes_an_interrupted_deletion() throws IOException {
         ditto.close();
         Files.writeString(folder.resolve("ibid_format"), "ibid directory, partly deleted\n");
-        Files.delete(folder.resolve("ditto_store/CURRENT"));
+        try (Stream<Path> files = Files.walk(folder)) {
+            List<Path> manifests = files.filter(
+                            file -> file.getFileName().toString().matches("CURRENT|.*manifest.*"))
+                    .toList();
+            assertThat(manifests).isNotEmpty();
+            for (Path manifest : manifests) {
+                Files.delete(manifest);
+            }
+        }
         assertThat(Peers.count(peers.open("a"), "cars")).isZero();
     }
 }

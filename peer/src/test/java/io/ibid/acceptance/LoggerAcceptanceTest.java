@@ -99,7 +99,8 @@ class LoggerAcceptanceTest extends OneInstance {
         List<String> lines =
                 unpacked(target).lines().filter(it -> it.contains("xxx")).toList();
         assertThat(lines.getLast()).contains("x89\"");
-        assertThat(lines).hasSizeLessThan(90).hasSizeGreaterThan(60);
+        // A sealed line is a third longer, so a file holds three of these and not five.
+        assertThat(lines).hasSizeLessThan(90).hasSizeGreaterThan(Peers.IS_ENCRYPTED ? 42 : 60);
     }
 
     @Test
@@ -142,7 +143,11 @@ class LoggerAcceptanceTest extends OneInstance {
     void the_log_goes_to_the_instance_that_was_opened_last() throws Exception {
         peers.open("b").close();
         DittoLog.e("app", "back again");
-        assertThat(Files.readString(directory.resolve("a/ditto_logs/ibid.log"))).contains("back again");
+        Path export = directory.resolve("log.gz");
+        DittoLogger.exportToFileBlocking(export.toString());
+        assertThat(unpacked(export)).contains("back again");
+        assertThat(Files.readString(directory.resolve("a/ditto_logs/ibid.log")).contains("back again"))
+                .isEqualTo(!Peers.IS_ENCRYPTED);
     }
 
     @Test

@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /** The instances of one test, which it closes. */
 final class Peers implements AutoCloseable {
     /** Set by {@code LiteOnJdk17Test}. */
-    private static final boolean IS_ENCRYPTED = Boolean.parseBoolean(System.getenv("IBID_TEST_ENCRYPTED"));
+    static final boolean IS_ENCRYPTED = Boolean.parseBoolean(System.getenv("IBID_TEST_ENCRYPTED"));
 
     private final Path directory;
     private final List<Ditto> open = new ArrayList<>();
