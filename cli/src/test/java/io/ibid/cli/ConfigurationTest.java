@@ -269,4 +269,12 @@ class ConfigurationTest {
             assertThat(text(command, "--data")).isEqualTo("/var/lib/ibid");
         }
     }
+
+    @Test
+    void each_probe_of_the_kubernetes_sample_uses_tls() throws IOException {
+        String sample = Files.readString(Path.of("../examples/deploy/kubernetes.yaml"));
+        for (String probe : List.of("startupProbe", "livenessProbe", "readinessProbe")) {
+            assertThat(sample).containsPattern(probe + ":.*\\s+httpGet: \\{scheme: HTTPS, .*path: /(health|ready)}");
+        }
+    }
 }

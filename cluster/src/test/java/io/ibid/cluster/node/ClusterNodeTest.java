@@ -24,12 +24,18 @@ import io.ibid.peer.transport.tls.Pem;
 import io.ibid.testkit.Planted;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -142,6 +148,66 @@ class ClusterNodeTest {
                 cluster.options(name, "demo").main().encryptedWith(new EncryptionKey(EncryptionKey.randomBytes(32)));
         ObjectStoreSettings objects = ObjectStoreSettings.folder(root.resolve("objects"), Duration.ofMinutes(10));
         return new NodeOptions(cluster.kafka, cluster.key, main, name, objects, NodeOptions.Upstream.NONE);
+    }
+
+    @Test
+    @Tag("long")
+    void a_key_has_one_share_at_all_servers_and_limits_follow_their_database_to_a_new_leader() throws Exception {
+        Node a = cluster.start("a");
+        a.create("shop");
+        Node b = cluster.start("b");
+        Wait.until(b::loads, List.of(1, 1)::equals);
+        a.execute("shop", "CREATE INDEX IF NOT EXISTS by_k ON orders (k)");
+        a.execute(
+                "shop",
+                IntStream.range(0, 500)
+                        .mapToObj(i -> "({'_id': " + i + ", 'k': 1})")
+                        .collect(Collectors.joining(
+                                ",", "INSERT INTO orders DOCUMENTS ", " ON ID CONFLICT DO NOTHING")));
+        String limits = "/shop/api/v5/limits";
+        String execute = "/shop/api/v5/store/execute";
+        b.json("POST", limits, "{\"runningStatements\": 2}");
+        String noisy = createKey(a, "noisy");
+        String join = "{\"statement\": \"SELECT COUNT(*) FROM orders a JOIN orders b ON b.k = a.k"
+                + " JOIN orders c ON c.k = b.k JOIN orders d ON d.k = c.k\"}";
+        List<CompletableFuture<Integer>> joins = Stream.of(a, b, a, b, a, b)
+                .map(node -> CompletableFuture.supplyAsync(
+                        () -> node.send("POST", execute, join, noisy).statusCode(), Thread::startVirtualThread))
+                .toList();
+        String fourWait = "admission_held{database=\"shop\",resource=\"waiting_statements\"} 4.0";
+        Node leader = Wait.until(
+                        () -> Stream.of(a, b)
+                                .filter(node ->
+                                        node.call("GET", "/metrics", "").body().contains(fourWait))
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+        Node follower = leader.equals(a) ? b : a;
+        leader.put("demo", "of a neighbour");
+        follower.put("shop", "of the operator");
+        assertThat(joins).noneMatch(CompletableFuture::isDone);
+        follower.json("DELETE", "/shop/api/v5/keys/noisy", "");
+        assertThat(joins).map(CompletableFuture::join).containsOnly(401);
+
+        String limited = createKey(follower, "limited");
+        follower.json("POST", limits, "{\"keyRate\": \"1/h\"}");
+        String lookup = "{\"statement\": \"SELECT * FROM things\"}";
+        assertThat(leader.send("POST", execute, lookup, limited).statusCode()).isEqualTo(200);
+        HttpResponse<String> forwarded = follower.send("POST", execute, lookup, limited);
+        assertThat(forwarded.statusCode()).isEqualTo(429);
+        assertThat(forwarded.headers().firstValue("Retry-After")).isPresent();
+
+        leader.stop();
+        Wait.until(() -> follower.send("POST", execute, lookup, limited).statusCode() == 429);
+        follower.json("POST", limits, "{\"diskBytes\": 1}");
+        String insert = "{\"statement\": \"INSERT INTO things DOCUMENTS ({'n': 1})\"}";
+        Wait.until(() -> follower.send("POST", execute, insert, OPERATOR_KEY).statusCode() == 507);
+        follower.put("demo", "beside a full database");
+    }
+
+    private static String createKey(Node node, String name) {
+        String body = "{\"name\": \"" + name + "\", \"role\": \"read\"}";
+        return ((Value.Text) node.json("POST", "/shop/api/v5/keys", body).get("key")).value();
     }
 
     private static Value listenerAuthority(Node node) {
