@@ -17,24 +17,24 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Statements of {@code query/*} on data that is ten times the cache. They run in a JVM whose heap gives each store a page cache of
- * 4 MiB, and SQLite gets as much. The operating system still caches the files of both.
+ * Statements of {@code query/*} on data that is ten times the cache, in a JVM with a small heap. RocksDB alone has a page cache of 4 MiB.
+ * Three stores have 2 MiB each, and the sorted files a block cache of up to 6 MiB besides, so they get more documents. SQLite has as much
+ * as the store with the most. The operating system still caches all files.
  */
 record BeyondCacheBenchmark(String name, int documents, List<String> statements) implements Benchmark {
-    private static final int HEAP_MIB_PER_CACHE = 64;
     private static final double GOAL = 1;
     private static final String RESULTS = "results";
 
     @Override
     public List<Measurement> run(Settings settings) throws IOException, InterruptedException {
+        boolean isRocksDbAlone = settings.stores().size() == 1;
         try (ChildJvm jvm = new ChildJvm(
                 BeyondCacheBenchmark.class,
-                List.of("-Xmx"
-                        + HEAP_MIB_PER_CACHE * Math.max(2, settings.stores().size()) + "m"),
+                List.of(isRocksDbAlone ? "-Xmx128m" : "-Xmx96m"),
                 settings.folder(),
                 settings.rounds(),
                 settings.warmUp(),
-                documents,
+isRocksDbAlone ? documents : documents / 10 * 14,
                 String.join(",", statements),
                 settings.stores().stream().map(Object::toString).collect(Collectors.joining(",")))) {
             jvm.awaitExit();

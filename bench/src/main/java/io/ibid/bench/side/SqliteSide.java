@@ -71,9 +71,10 @@ public final class SqliteSide implements QuerySide {
         this(folder, layout, 1);
     }
 
-    /** @param databases how many of ours share the page caches' sixteenth of the heap, of which one gets at most half */
-    public SqliteSide(Path folder, Layout layout, int databases) {
-        long cacheKib = Math.min(128 << 10, Runtime.getRuntime().maxMemory() / 16 / Math.max(2, databases) >> 10);
+    /** @param stores how many of ours share the budget of page caches. All but the first also have a block cache */
+    public SqliteSide(Path folder, Layout layout, int stores) {
+        long shareKib = Runtime.getRuntime().maxMemory() / 16 >> 10;
+        long cacheKib = Math.min(128 << 10, stores == 1 ? shareKib / 2 : shareKib / stores + shareKib);
         Path file = folder.resolve("bench.sqlite");
         try {
             Files.createDirectories(folder);

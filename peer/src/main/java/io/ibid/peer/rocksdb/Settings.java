@@ -52,7 +52,7 @@ final class Settings implements AutoCloseable {
         tableFileBytes = DiskThreshold.SST_FILE_BYTES.cap(profile.tableFileBytes);
         memtableFilterBytes = (long) (memtableBytes * MEMORY_BLOOM_SHARE);
         journalFileBytes = Math.min(DiskThreshold.JOURNAL_FILE_BYTES.value(), memtableBytes / 2);
-        options = withInsertHints()
+        options = withTextOptions()
                 .setCreateIfMissing(true)
                 // For folders of versions that used RocksDB's log. The default mode opens after a flipped bit in it and
                 // drops every acknowledged batch behind it.
@@ -94,13 +94,13 @@ final class Settings implements AutoCloseable {
                 .setKeepLogFileNum(2);
     }
 
-    /**
-     * Lets the memtable remember for each first byte of a key, which names a table, where it inserted last. Most keys of a commit
-     * follow those of the one before, and need no search then. RocksDB's Java classes take this option as text only.
-     */
-    private static Options withInsertHints() {
+    /** The options that RocksDB's Java classes take only as text. */
+    private static Options withTextOptions() {
         Properties text = new Properties();
+        // The memtable remembers for each table where it inserted last, so most keys of a commit need no search.
         text.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:1");
+        // RocksDB would rewrite each file that was merged under a snapshot as soon as that closes, even if nothing in it is dead.
+        text.setProperty("bottommost_file_compaction_delay", String.valueOf(Integer.MAX_VALUE));
         try (DBOptions database = new DBOptions().setAllowConcurrentMemtableWrite(false);
                 ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text)) {
             return new Options(database, Objects.requireNonNull(family, "RocksDB does not know " + text));

@@ -105,9 +105,9 @@ public final class Receiver {
         lanes = new ReceiveLanes(queries, session.creditBytes(host.config()), this::newStaging);
         offers = new CheckpointOffers(host.config(), queries);
         reusable = new ReusableSegments(context);
-        saver = new StagingSaver(context, this::shareStaged);
         writer = new UnitWriter(context, evictions, setAside);
         unit = new UnitApplier(context, lanes, queries, evictions, tokens, writer, this::onUnitAcknowledged);
+        saver = new StagingSaver(context, unit, this::shareStaged);
         held = new HeldResponder(context, lanes, queries, reusable, key);
         progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held);
         flowControl = new FlowControl(context, lanes, unit, reusable);

@@ -24,6 +24,7 @@ final class StagingSaver {
     private static final long PAUSE_MS_MAX = 60_000;
 
     private final ReceiveContext context;
+    private final UnitApplier unit;
     private final Supplier<List<Segment>> staged;
 
     /** The partial entries of the last save. They stay in the store until their longer successors are there. */
@@ -35,8 +36,9 @@ final class StagingSaver {
     private Timers.@Nullable Timer timer;
 
     /** @param staged shares all that the session has staged */
-    StagingSaver(ReceiveContext context, Supplier<List<Segment>> staged) {
+    StagingSaver(ReceiveContext context, UnitApplier unit, Supplier<List<Segment>> staged) {
         this.context = context;
+        this.unit = unit;
         this.staged = staged;
     }
 
@@ -60,16 +62,18 @@ final class StagingSaver {
     void onStaged() {
         if (timer == null && isEnabled() && !context.session().isEnded()) {
             long delayMs = Math.max(pauseMs, SyncThreshold.STAGING_SAVE_MS.startTimer());
-            timer = context.env()
-                    .timers()
-                    .after(
-                            delayMs,
-                            () -> context.session().event(() -> {
-                                SyncThreshold.STAGING_SAVE_MS.expired();
-                                timer = null;
-                                pauseMs = Math.min(2 * delayMs, PAUSE_MS_MAX);
-                                save(staged.get());
-                            }));
+            timer = context.env().timers().after(delayMs, () -> context.session().event(() -> onTimer(delayMs)));
+        }
+    }
+
+    private void onTimer(long delayMs) {
+        SyncThreshold.STAGING_SAVE_MS.expired();
+        timer = null;
+        if (unit.isCommitting()) {
+            onStaged(); // a save would queue behind the commit that makes it needless
+        } else {
+            pauseMs = Math.min(2 * delayMs, PAUSE_MS_MAX);
+            save(staged.get());
         }
     }
 

@@ -108,6 +108,10 @@ final class UnitApplier {
         needBytes = Math.min(needBytes, ListBudget.SHORT_BYTES);
     }
 
+    boolean isCommitting() {
+        return phase == Phase.COMMITTING;
+    }
+
     boolean hasPendingCut() {
         return phase != Phase.RECEIVING;
     }
