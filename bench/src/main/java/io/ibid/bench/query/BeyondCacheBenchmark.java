@@ -34,7 +34,7 @@ record BeyondCacheBenchmark(String name, int documents, List<String> statements)
                 settings.folder(),
                 settings.rounds(),
                 settings.warmUp(),
-isRocksDbAlone ? documents : documents / 10 * 14,
+                isRocksDbAlone ? documents : documents / 4 * 7,
                 String.join(",", statements),
                 settings.stores().stream().map(Object::toString).collect(Collectors.joining(",")))) {
             jvm.awaitExit();

@@ -82,6 +82,10 @@ final class Reclaimer implements AutoCloseable {
                 flushInBackground();
             }
         }
+    }
+
+    /** A timer from before the write could expire while that is stalled, and miss what it removes. */
+    void afterWrite() {
         setTimer();
     }
 
@@ -156,8 +160,8 @@ final class Reclaimer implements AutoCloseable {
         }
         List<DeadData.Span> spans = DeadData.find(database, storeBytes);
         long deadBytes = spans.stream().mapToLong(DeadData.Span::deadBytes).sum();
-        // A compaction rewrites whole files, which a few dead bytes in a large store do not pay for.
-        if (!isWorthReclaiming(deadBytes) || deadBytes < Math.min(storeBytes / 8, tableFileBytes)) {
+        // A flushed file spans all tables, so its compaction rewrites the whole next level. Few dead bytes do not pay.
+        if (!isWorthReclaiming(deadBytes) || deadBytes < Math.min(storeBytes / 4, 4 * tableFileBytes)) {
             return false;
         }
         checkpoint.run();

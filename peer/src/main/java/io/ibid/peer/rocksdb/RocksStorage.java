@@ -145,6 +145,7 @@ public final class RocksStorage implements Storage {
         change(() -> {
             beforeWrite(form.length);
             writes.write(form);
+            reclaimer.afterWrite();
         });
     }
 
@@ -173,6 +174,7 @@ public final class RocksStorage implements Storage {
         change(() -> {
             beforeWrite(bytes);
             writes.ingest(files);
+            reclaimer.afterWrite();
         });
     }
 

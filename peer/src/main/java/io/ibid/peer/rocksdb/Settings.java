@@ -99,7 +99,8 @@ final class Settings implements AutoCloseable {
         Properties text = new Properties();
         // The memtable remembers for each table where it inserted last, so most keys of a commit need no search.
         text.setProperty("memtable_insert_with_hint_prefix_extractor", "fixed:1");
-        // RocksDB would rewrite each file that was merged under a snapshot as soon as that closes, even if nothing in it is dead.
+        // RocksDB would rewrite each file that was merged under a snapshot as soon as that closes, even if nothing in
+        // it is dead.
         text.setProperty("bottommost_file_compaction_delay", String.valueOf(Integer.MAX_VALUE));
         try (DBOptions database = new DBOptions().setAllowConcurrentMemtableWrite(false);
                 ColumnFamilyOptions family = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text)) {

@@ -62,7 +62,9 @@ final class StagingSaver {
     void onStaged() {
         if (timer == null && isEnabled() && !context.session().isEnded()) {
             long delayMs = Math.max(pauseMs, SyncThreshold.STAGING_SAVE_MS.startTimer());
-            timer = context.env().timers().after(delayMs, () -> context.session().event(() -> onTimer(delayMs)));
+            timer = context.env()
+                    .timers()
+                    .after(delayMs, () -> context.session().event(() -> onTimer(delayMs)));
         }
     }
 
