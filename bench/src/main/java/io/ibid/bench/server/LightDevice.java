@@ -10,6 +10,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.sync.reconcile.Fingerprint;
 import io.ibid.core.sync.reconcile.HashFilter;
 import io.ibid.core.sync.wire.FrameReader;
@@ -22,6 +23,7 @@ import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.SortedMap;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +71,9 @@ final class LightDevice {
 
     /** Stands for the resume token; null before the first sync. */
     private Message.@Nullable Cut lastCut;
+
+    /** The filter tags of the device's permissions, without which the server would reject the token. */
+    private SortedMap<String, Long> tags = Message.NO_TAGS;
 
     LightDevice(DeviceLogin login, int store) {
         this.login = login;
@@ -241,16 +246,12 @@ final class LightDevice {
                     lastCut == null
                             ? new Message.Resume(serverStore, 0, 0, List.of(), Message.NO_TAGS, List.of())
                             : new Message.Resume(
-                                    serverStore,
-                                    lastCut.commit(),
-                                    lastCut.chain(),
-                                    QUERY_IDS,
-                                    Message.NO_TAGS,
-                                    List.of()));
+                                    serverStore, lastCut.commit(), lastCut.chain(), QUERY_IDS, tags, List.of()));
         }
 
         /** Grants credit when half of it is used. The backfill of one order never needs more than the initial credit. */
         private void stage(Message.Chunk chunk) {
+            tags = ResumeToken.merged(tags, chunk.tags());
             chunk.entries().forEach(entry -> stagedOrders += entry.key().equals(report.key()) ? 0 : 1);
             liveBytes += chunk.lane() == 0 ? chunk.length() : 0;
             if (grantedBytes - liveBytes < CREDIT_BYTES / 2) {
@@ -262,6 +263,7 @@ final class LightDevice {
         private void apply(Message.Cut cut) {
             out.add(new Message.Ack(cut.commit()));
             lastCut = cut;
+            tags = ResumeToken.merged(tags, cut.tags());
             for (; stagedOrders > 0; stagedOrders--) {
                 listener.onOrder();
             }

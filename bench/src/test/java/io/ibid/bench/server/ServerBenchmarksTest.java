@@ -156,4 +156,16 @@ final class ServerBenchmarksTest {
                 .singleElement()
                 .satisfies(line -> assertThat(line.ratio()).isPositive().isFinite());
     }
+
+    @Test
+    @Tag("long")
+    void a_device_with_permissions_resumes_after_a_broken_session() throws IOException, InterruptedException {
+        try (Deployment deployment = Deployment.start(folder, 1, 1, false, Filter.PERMISSIONS);
+                HttpConnection http = deployment.connect()) {
+            deployment.disconnectAll();
+            deployment.writeToStore(http, 0);
+            deployment.reconnectAll();
+            deployment.requireAllConnected();
+        }
+    }
 }
