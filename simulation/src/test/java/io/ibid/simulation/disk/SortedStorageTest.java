@@ -217,6 +217,14 @@ class SortedStorageTest {
     }
 
     @Test
+    void the_journal_stays_bounded_if_no_sync_catches_up_with_the_writer() {
+        for (int round = 0; round < 500; round++) {
+            storage.write(puts(0, 60));
+            assertThat(folder.usedBytes()).isLessThan(BYTES);
+        }
+    }
+
+    @Test
     void reads_stay_within_the_memory_budget() {
         fill(background::runAll);
         try (Snapshot snapshot = storage.snapshot()) {

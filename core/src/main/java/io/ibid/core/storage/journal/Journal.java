@@ -254,6 +254,13 @@ public final class Journal implements AutoCloseable {
         }
     }
 
+    /** Whether the current file has grown far beyond its size. The next one begins only after a sync that no write has overtaken. */
+    public boolean isOversized() {
+        synchronized (writing) {
+            return segments.isCurrentOversized();
+        }
+    }
+
     /** Whether an fsync has failed, so that the files may lack entries. These become durable only by reaching their home. */
     public boolean isSuspect() {
         return failure != null;

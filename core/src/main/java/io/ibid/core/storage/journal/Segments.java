@@ -65,6 +65,10 @@ final class Segments {
         return current;
     }
 
+    boolean isCurrentOversized() {
+        return current != null && current.isOversized();
+    }
+
     private Segment next() throws IOException {
         Segment oldest = full.getFirst();
         if (DiskThreshold.JOURNAL_FILES.isReachedBy(full.size()) && home.settled() < oldest.behind) {

@@ -165,6 +165,9 @@ public final class SortedStorage implements Storage {
             merges.catchUp();
             freeze();
             maintenance.scheduleFlush();
+            if (log != null) {
+                log.syncIfOversized();
+            }
         }
     }
 

@@ -90,6 +90,13 @@ final class WriteAheadLog implements AutoCloseable {
         }
     }
 
+    /** Back-pressure: a writer that stays ahead of all syncs waits for one, so that the journal can begin its next file. */
+    void syncIfOversized() throws IOException {
+        if (isWritable() && journal.isOversized()) {
+            journal.sync();
+        }
+    }
+
     /** Throws if the cause of an earlier failure is still there. */
     void probe() throws IOException {
         isEmpty = false;
