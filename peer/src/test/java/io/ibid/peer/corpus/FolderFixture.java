@@ -25,6 +25,9 @@ import java.util.function.BooleanSupplier;
  * java -cp "$(./ibid classpath)" FolderFixture.java DIR ENDING
  * cd DIR; zip -r RELEASE-ENDING.zip . -x '*LOG*'
  * </pre>
+ *
+ * <p>With {@code classpath --lite} the folders have sorted files. {@code sorted-files-killed} had memtables of 8 KiB, so that it holds tables
+ * beside its journal.
  */
 final class FolderFixture {
     static final String DATABASE = "kept";

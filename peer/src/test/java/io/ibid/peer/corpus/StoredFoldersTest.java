@@ -50,14 +50,22 @@ class StoredFoldersTest {
     private Path folder;
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0-closed", "0.1.0-killed", "wal-killed", "0.2.0-closed", "0.2.0-killed"})
+    @ValueSource(
+            strings = {
+                "0.1.0-closed",
+                "0.1.0-killed",
+                "wal-killed",
+                "0.2.0-closed",
+                "0.2.0-killed",
+                "sorted-files-killed"
+            })
     void a_device_and_its_server_open_whole_and_sync_what_they_wrote_while_apart(String name) throws IOException {
         unzip(name);
         assertWholeAndSyncing();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0-killed", "wal-killed", "0.2.0-killed"})
+    @ValueSource(strings = {"0.1.0-killed", "wal-killed", "0.2.0-killed", "sorted-files-killed"})
     void the_same_holds_after_a_conversion(String name) throws IOException {
         unzip(name);
         for (Path each : List.of(folder.resolve(DEVICE), folder.resolve(SERVER))) {
@@ -96,7 +104,15 @@ class StoredFoldersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0-closed", "0.1.0-killed", "wal-killed", "0.2.0-closed", "0.2.0-killed"})
+    @ValueSource(
+            strings = {
+                "0.1.0-closed",
+                "0.1.0-killed",
+                "wal-killed",
+                "0.2.0-closed",
+                "0.2.0-killed",
+                "sorted-files-killed"
+            })
     void the_folders_of_a_release_pass_the_check_as_they_are(String name) throws IOException {
         unzip(name);
         assertThat(Inspection.run(deviceOptions())).isEmpty();

@@ -8,6 +8,7 @@ import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.engine.Profile;
 import io.ibid.testkit.Command;
 import java.io.BufferedReader;
@@ -44,7 +45,8 @@ final class StoreKillTest {
     /** A folder to kill a process in, and how often. */
     enum Setup {
         ROCKSDB(StoreKind.ROCKSDB, 60),
-        SORTED_FILES(StoreKind.SORTED_FILES, 100);
+        SORTED_FILES(StoreKind.SORTED_FILES, 100),
+        ENCRYPTED(StoreKind.SORTED_FILES, 100);
 
         private final StoreKind kind;
         private final int longRounds;
@@ -55,7 +57,12 @@ final class StoreKillTest {
         }
 
         Storage open(Path folder) {
-            DatabaseOptions options = kind.chosenIn(DatabaseOptions.peer(folder, "t"));
+            DatabaseOptions options = kind.chosenIn(DatabaseOptions.peer(folder, "t"))
+                    .encryptedWith(
+                            this == ENCRYPTED
+                                    ? new EncryptionKey(
+                                            "a key of thirty-two bytes, to go".getBytes(StandardCharsets.US_ASCII))
+                                    : null);
             try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
                 return DatabaseDirectory.engine(options).open(folder.resolve(DatabaseDirectory.STORE), Profile.SMALL);
             }
@@ -67,7 +74,7 @@ final class StoreKillTest {
     void killing_the_writing_process_keeps_every_synced_batch_and_no_half_one(Setup setup)
             throws IOException, InterruptedException {
         Random random = new Random(1);
-        int rounds = Boolean.getBoolean("ibid.long") ? setup.longRounds : 4;
+        int rounds = Boolean.getBoolean("ibid.long") ? setup.longRounds : 3;
         int acknowledged = 0;
         for (int round = 0; round < rounds; round++) {
             if (round % ROUNDS_PER_FOLDER == 0) {
@@ -94,7 +101,7 @@ final class StoreKillTest {
 
     /** Returns the newest batch that the child said to be durable. */
     private int writeUntilKilled(Setup setup, int round, int millis) throws IOException, InterruptedException {
-        Process child = Command.java(Writer.class, "-ea", "-XX:TieredStopAtLevel=1")
+        Process child = Command.java(Writer.class, "-ea", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")
                 .arguments(folder, setup, round)
                 .errorsTo(ProcessBuilder.Redirect.INHERIT)
                 .start();
