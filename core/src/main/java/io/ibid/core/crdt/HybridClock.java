@@ -63,8 +63,9 @@ public final class HybridClock {
     /** The time for a local transaction: greater than all that were issued or adopted since the wall clock was last corrected. */
     public long tick(long wallMs) {
         if (isFarAhead(last, wallMs)) {
-            last = at(wallMs);
-            ceiling = last;
+            // If the wrong date has issued no time, the lease is still right.
+            ceiling = isFarAhead(ceiling, wallMs) ? at(wallMs) : ceiling;
+            last = ceiling;
         }
         last = max(successor(last), at(wallMs));
         if (StoreThreshold.CLOCK_LEASE_MS.observe(Long.compareUnsigned(last, ceiling) >= 0)) {

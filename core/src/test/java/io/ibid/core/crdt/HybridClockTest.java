@@ -18,6 +18,17 @@ class HybridClockTest {
     }
 
     @Test
+    void a_start_under_a_wrong_date_that_issued_no_time_keeps_the_lease() {
+        long now = 1_800_000_000_000L;
+        HybridClock before = new HybridClock(now, 0, HybridClock.HARD_BOUND_MS);
+        long issued = before.tick(now);
+
+        HybridClock restarted = new HybridClock(now + 3_600_000, before.ceiling(), HybridClock.HARD_BOUND_MS);
+
+        assertThat(restarted.tick(now - 1_000)).isGreaterThan(issued);
+    }
+
+    @Test
     void times_follow_the_wall_clock_and_count_within_a_millisecond() {
         HybridClock clock = clock(NOW, 0);
         assertThat(clock.tick(NOW + 5)).isEqualTo(HybridClock.at(NOW + 5));
