@@ -30,6 +30,7 @@ final class ServerBenchmarksTest {
                         "server/reads",
                         "server/writes",
                         "server/neighbour",
+                        "server/flood",
                         "server/idle-devices",
                         "fanout/unconcerned",
                         "fanout/unpermitted",

@@ -399,7 +399,7 @@ class ReplicaTest {
                 }
                 List<StoreHash> replayed = new ArrayList<>();
                 Runnable replay = () -> LogReplay.run(
-                        TestReplica.options(data.resolve("b")),
+                        TestReplica.options(data.resolve("a")),
                         log.client(),
                         damagedThenIntact(stale),
                         state -> replayed.add(StoreHash.of(state)));
