@@ -59,6 +59,11 @@
           </execution>
         </executions>
       </plugin>
+      <!-- In a checkout that has built an earlier release, target holds this file of ibid-lite, which would split a package. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><excludes><exclude>io/ibid/peer/release.properties</exclude></excludes></configuration>
+      </plugin>
       <plugin><groupId>org.moditect</groupId><artifactId>moditect-maven-plugin</artifactId></plugin>
       <!-- The API of this artifact is that of ibid-lite. -->
       <plugin>
