@@ -10,6 +10,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +57,9 @@ public final class SealedLines {
             in.transferTo(out);
             return 0;
         }
-        return read(in, from, writer(out, to));
+        AtomicLong damaged = new AtomicLong();
+        read(in, from, writer(out, to), damaged);
+        return damaged.get();
     }
 
     /** Seals each line into the stream. */
@@ -64,29 +67,29 @@ public final class SealedLines {
         return line -> out.write((seal(cipher, line) + "\n").getBytes(UTF_8));
     }
 
-    private static long read(InputStream in, DataCipher from, Sink sink) throws IOException {
-        long damaged = 0;
+    private static void read(InputStream in, DataCipher from, Sink sink, AtomicLong damaged) throws IOException {
         BufferedReader lines = new BufferedReader(new InputStreamReader(in, UTF_8));
         for (String stored = lines.readLine(); stored != null; stored = lines.readLine()) {
             String line = open(from, stored);
             if (line != null) {
                 sink.accept(line);
             } else if (isDamaged(from, stored)) {
-                damaged++;
+                damaged.incrementAndGet();
             }
         }
-        return damaged;
     }
 
     /** Reads the intact lines of a file, which may be compressed, and returns how many were damaged. */
     public static long read(Path file, DataCipher from, Sink sink) throws IOException {
+        AtomicLong damaged = new AtomicLong();
         try (InputStream stored = Files.newInputStream(file);
                 InputStream in = isCompressed(file) ? new GZIPInputStream(stored) : stored) {
-            return read(in, from, sink);
+            read(in, from, sink, damaged);
+            return damaged.get();
         } catch (EOFException tornByACrash) {
-            return 0;
-        } catch (ZipException damaged) {
-            return 1;
+            return damaged.get();
+        } catch (ZipException unreadable) {
+            return damaged.get() + 1;
         }
     }
 

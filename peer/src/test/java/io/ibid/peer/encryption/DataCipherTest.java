@@ -8,10 +8,14 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -31,6 +35,21 @@ final class DataCipherTest {
 
     private static String hkdf(byte[] salt, byte[] secret, byte[] info) {
         return HEX.formatHex(Hkdf.expand(Hkdf.extract(salt, secret), info));
+    }
+
+    @Test
+    void a_truncated_archive_still_reports_its_damaged_lines(@TempDir Path folder) throws Exception {
+        DataCipher own = DataCipher.random();
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(archive)) {
+            SealedLines.writer(out, DataCipher.random()).accept("under another key");
+            for (int line = 0; line < 1_000; line++) {
+                SealedLines.writer(out, own).accept("line " + line);
+            }
+        }
+        Path file = Files.write(folder.resolve("log.gz"), Arrays.copyOf(archive.toByteArray(), archive.size() - 100));
+
+        assertThat(SealedLines.read(file, own, line -> {})).isEqualTo(1);
     }
 
     @Test
