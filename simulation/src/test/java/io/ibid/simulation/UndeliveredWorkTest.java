@@ -253,6 +253,25 @@ class UndeliveredWorkTest {
         assertThat(text(server, "a/2")).isEqualTo("nothing");
     }
 
+    @Test
+    void a_forbidden_deletion_of_a_neighbours_document_is_not_synced_while_the_server_lacks_it() {
+        annIsOffline(READ_ONLY);
+        SimulatedPeer neighbour = shops.device(Permissions.ALL, till);
+        shops.put(neighbour, "a/2", "the neighbour's");
+        database().sync().disconnect(server.address());
+        sync();
+        assertThat(text(till, "a/2")).isEqualTo("the neighbour's");
+        neighbour.die(false);
+
+        lab.write(till, t -> Lab.delete(t, PHOTOS, "a/2"));
+        long deletion = Lab.head(till);
+        database().sync().connect(server.address());
+        lab.run(5_000);
+
+        assertThat(ClusterOracle.acknowledged(Lab.process(till), server)).isLessThan(deletion);
+        assertThat(undelivered()).singleElement().asString().startsWith("a/2 deletion");
+    }
+
     /** A neighbour gets the till's version of a/2 while the server is out of reach, and is switched off. */
     private SimulatedPeer meetNeighbour() {
         SimulatedPeer neighbour = shops.device(Permissions.ALL, till);

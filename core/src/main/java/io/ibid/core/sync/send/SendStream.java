@@ -151,19 +151,23 @@ final class SendStream {
 
     /**
      * A receiver ignores the forbidden deletion of a document that it lacks, although a neighbour may bring that document later. So a wider login
-     * sends the tombstone again. And a deletion that earlier rights may have permitted must stay undelivered, so its digest follows, which a
+     * sends the tombstone again. And the deletion of a document that may exist elsewhere must stay undelivered, so its digest follows, which a
      * server does refuse.
      */
     private void onForbiddenDeletion(Record tombstone) {
         context.tags().include(tombstone.key().collection());
         if (context.remote().isServer()
                 && context.setAside().mayBeUndelivered(tombstone)
-                && precedesPresentRights(tombstone)) {
+                && mayExistElsewhere(tombstone)) {
             writeDigest(tombstone, tombstone.vv());
         }
     }
 
-    private boolean precedesPresentRights(Record record) {
+    /** Whether another author has written the document, or earlier rights may have let it leave this device. */
+    private boolean mayExistElsewhere(Record record) {
+        if (record.vv().size() > 1) {
+            return true;
+        }
         try (Published snapshot = context.published()) {
             LoginTable.User stored = LoginTable.present(snapshot.image());
             boolean isLoginPending = stored != null
