@@ -186,7 +186,7 @@ class ArchiveTest {
 
     private static List<String> modificationTimes(Path root) throws IOException {
         return files(root).stream()
-                .filter(file -> !file.startsWith("output")) // what Command has captured
+                .filter(file -> !file.toString().startsWith("output")) // what Command has captured
                 .map(file -> file + " " + root.resolve(file).toFile().lastModified())
                 .toList();
     }
