@@ -121,6 +121,11 @@ final class ReceiveLane {
             }
             staging.setCheckpoint(chunk.checkpoint());
             tags = currentTags;
+            if (chunk.length() == 0) {
+                // A page of HELD ends here. The sender flushes at such a point, so it could not reuse a run that spans
+                // it.
+                staging.seal();
+            }
         }
     }
 
