@@ -447,6 +447,7 @@ public final class SimulationRun implements Cluster {
     @Override
     public void restored(SimulatedPeer peer) {
         oracle.forgetStoresOf(peer.number());
+        guarantees.restored(peer.number());
         if (shop != null) {
             shop.oracle.restored(peer.number());
         }

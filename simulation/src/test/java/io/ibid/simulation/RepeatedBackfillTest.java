@@ -3,6 +3,7 @@ package io.ibid.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.HexFormat;
 import java.util.List;
@@ -10,6 +11,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** While a sender backfills queries that must stay in order, no other unit shows a part of their transactions. */
 class RepeatedBackfillTest extends SessionFixture {
@@ -100,6 +103,35 @@ class RepeatedBackfillTest extends SessionFixture {
             }
         }
         assertThat(Lab.knows(device, "bikes", "part")).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_new_query_of_a_restored_device_waits_only_for_those_that_its_backup_had_complete(boolean wasComplete) {
+        server = lab.peer(true);
+        device = lab.peer(false);
+        lab.start(server, List.of());
+        lab.start(device, List.of(), CARS);
+        lab.write(server, t -> Lab.insert(t, "cars", "old", "version", 1));
+        lab.write(device, t -> Lab.insert(t, "notes", "own", "version", 1));
+        PowerCutStorage beforeFirstSync = device.disk().copy(1);
+        reconnect();
+        lab.run(1_000);
+        PowerCutStorage backup = wasComplete ? device.disk().copy(1) : beforeFirstSync;
+        device.die(false);
+        insertMany("cars");
+        writeTransaction("bikes");
+
+        device.restore(backup, true);
+        lab.start(device, List.of(server), CARS);
+        lab.run(300);
+        lab.subscribe(device, BIKES);
+        for (int i = 0; i < 200 && !Lab.knows(device, "bikes", "part"); i++) {
+            lab.run(50);
+        }
+
+        assertThat(Lab.knows(device, "bikes", "part")).isTrue();
+        assertThat(Lab.knows(device, "cars", "part")).isEqualTo(wasComplete);
     }
 
     /** Its CUT would close the live lane too, which carries a repair: the device has sent an older version. */

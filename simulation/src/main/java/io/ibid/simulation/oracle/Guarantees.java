@@ -187,6 +187,11 @@ public final class Guarantees {
         }
     }
 
+    /** The peer's folder was replaced. Only the tokens in that folder tell whether its first backfill has ended. */
+    public void restored(int peer) {
+        settled.clear(peer);
+    }
+
     void rolledBack(int peer, DocumentKey key) {
         rolledBack.computeIfAbsent(peer, first -> new TreeSet<>()).add(key);
     }
