@@ -14,6 +14,7 @@ import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.Absences;
+import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.StoreThreshold;
@@ -25,7 +26,9 @@ import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.SimulatedAuthority;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -236,8 +239,9 @@ class UndeliveredWorkTest {
         assertThat(text(server, "a/2")).isEqualTo("nothing");
     }
 
-    @Test
-    void a_forbidden_deletion_that_the_server_has_ignored_arrives_with_a_wider_login() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void a_forbidden_deletion_that_the_server_has_ignored_arrives_with_a_wider_login(boolean changesUser) {
         annIsOffline(Permissions.ALL);
         put("a/2", "draft");
         SimulatedPeer neighbour = meetNeighbour();
@@ -245,6 +249,9 @@ class UndeliveredWorkTest {
         logInOffline("ann", READ_ONLY);
         lab.write(till, t -> Lab.delete(t, PHOTOS, "a/2"));
         sync();
+        if (changesUser) {
+            logIn("ben", Shops.of("c"));
+        }
         lab.start(neighbour, List.of(server), ALL_PHOTOS);
         lab.run(5_000);
         assertThat(text(server, "a/2")).isEqualTo("draft");
@@ -270,6 +277,47 @@ class UndeliveredWorkTest {
 
         assertThat(ClusterOracle.acknowledged(Lab.process(till), server)).isLessThan(deletion);
         assertThat(undelivered()).singleElement().asString().startsWith("a/2 deletion");
+    }
+
+    private void deleteForbiddenDraft(String id) {
+        put(id, "draft");
+        lab.write(till, t -> Lab.delete(t, PHOTOS, id));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 0", "20, 1"})
+    void a_draft_that_no_login_has_permitted_is_dropped_while_the_device_remembers_them_all(
+            int logins, int undelivered) {
+        annIsOffline(Shops.of("a"));
+        IntStream.range(0, logins).forEach(i -> logInOffline("ann", Shops.of("s".repeat(1_000) + i)));
+        logInOffline("ann", READ_ONLY);
+
+        deleteForbiddenDraft("b/1");
+        sync();
+
+        assertThat(undelivered()).hasSize(undelivered);
+    }
+
+    /** The values are a stored format: the write permission for shop a, and a time. */
+    @ParameterizedTest
+    @CsvSource({
+        "former rights, "
+                + "81a1657772697465a173717565726965734279436f6c6c656374696f6ea16670686f746f7381767374617274735f77697468285f69642c2027612f2729"
+                + ", a/2",
+        "rights since, 1b019b76daa8000000, a/2 b/2"
+    })
+    void recorded_rights_of_former_logins_keep_deletions_undelivered(String name, String cbor, String kept) {
+        annIsOffline(READ_ONLY);
+        SidePut row = new SidePut(
+                ("S\5login" + (char) name.length() + name).getBytes(StandardCharsets.UTF_8),
+                HexFormat.of().parseHex(cbor));
+        database().writer().submit(head -> head.localState(List.of(row)), decided -> {});
+
+        deleteForbiddenDraft("a/2");
+        deleteForbiddenDraft("b/2");
+        sync();
+
+        assertThat(undelivered()).map(work -> work.substring(0, 3)).containsExactly(kept.split(" "));
     }
 
     /** A neighbour gets the till's version of a/2 while the server is out of reach, and is switched off. */

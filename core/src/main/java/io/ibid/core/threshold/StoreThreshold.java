@@ -93,6 +93,8 @@ public enum StoreThreshold implements Threshold {
     KEPT_CHAIN_COMMITS(Range.tunable(65_536, 1, 100)),
     /** How many documents that the device may no longer have are evicted in one commit. */
     FORBIDDEN_EVICTION_DOCUMENTS(Range.tunable(1_000, 1, 4)),
+    /** The most that a device stores of its former logins' write permissions. Beyond it, they count as having permitted everything. */
+    FORMER_RIGHTS_BYTES(Range.limit(16 << 10)),
     /** The most documents that {@code system:undelivered} lists as waiting, and the most that it lists for another reason. */
     UNDELIVERED_ROWS(Range.limit(20_000)),
     /** How many collections a device lists in {@code __small_peer_info}. */

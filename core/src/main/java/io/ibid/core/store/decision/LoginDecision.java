@@ -82,9 +82,8 @@ public final class LoginDecision {
         Image image = head.image();
         User former = LoginTable.present(image);
         List<SidePut> puts = new ArrayList<>();
-        if (former != null
-                && !(former.id().equals(userId) && former.permissions().equals(permissions.toValue()))) {
-            puts.add(LoginTable.rightsSinceHlc(head.lastTime()));
+        if (former == null ? hasSynced : !former.permissions().equals(permissions.toValue())) {
+            puts.add(WriteRightsHistory.addPresent(image));
         }
         if (former == null || former.id().equals(userId)) {
             User user = user(LoginTable.presentNumber(image));

@@ -18,7 +18,8 @@ public final class LoginTable {
     private static final String PRESENT = "user";
     private static final String TURN = "user since";
 
-    private static final String RIGHTS = "rights since";
+    private static final String FORMER_RIGHTS = "former rights";
+    private static final String RIGHTS_CHANGED = "rights since";
     private static final String READ_RULES = "read rules";
 
     private LoginTable() {}
@@ -82,13 +83,16 @@ public final class LoginTable {
         return LocalStateTable.put(LOGIN, TURN, Value.of(commit));
     }
 
-    /** The time of the hybrid clock at which the user or the permissions have last changed; 0 for never. */
-    public static long rightsSinceHlc(Image image) {
-        return LocalStateTable.get(image.snapshot(), LOGIN, RIGHTS) instanceof Value.Int(long hlc) ? hlc : 0;
+    /** The write permissions of the logins before the present one; null if the store has only recorded that there were some. */
+    public static @Nullable List<Value> formerRights(Image image) {
+        if (LocalStateTable.get(image.snapshot(), LOGIN, FORMER_RIGHTS) instanceof Value.Array(List<Value> rights)) {
+            return rights;
+        }
+        return LocalStateTable.get(image.snapshot(), LOGIN, RIGHTS_CHANGED) == null ? List.of() : null;
     }
 
-    public static SidePut rightsSinceHlc(long hlc) {
-        return LocalStateTable.put(LOGIN, RIGHTS, Value.of(hlc));
+    public static SidePut formerRights(Value.Array rights) {
+        return LocalStateTable.put(LOGIN, FORMER_RIGHTS, rights);
     }
 
     /** The user who has logged in last; null before the first login. */

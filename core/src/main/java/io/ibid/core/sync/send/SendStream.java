@@ -7,7 +7,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.relay.Handover;
 import io.ibid.core.settings.SyncScope;
-import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.decision.WriteRightsHistory;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
@@ -69,6 +69,9 @@ final class SendStream {
 
     /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
     private @Nullable RecentShapes shapes;
+
+    /** Likewise. */
+    private @Nullable WriteRightsHistory rightsHistory;
 
     /** @param tagChanges called once for each CHUNK, which carries the result */
     SendStream(int number, SendContext context, Supplier<SortedMap<String, Long>> tagChanges) {
@@ -165,20 +168,12 @@ final class SendStream {
 
     /** Whether another author has written the document, or earlier rights may have let it leave this device. */
     private boolean mayExistElsewhere(Record record) {
-        if (record.vv().size() > 1) {
-            return true;
+        if (rightsHistory == null) {
+            try (Published snapshot = context.published()) {
+                rightsHistory = WriteRightsHistory.of(snapshot.image());
+            }
         }
-        try (Published snapshot = context.published()) {
-            LoginTable.User stored = LoginTable.present(snapshot.image());
-            boolean isLoginPending = stored != null
-                    && !stored.permissions()
-                            .equals(context.access()
-                                    .login()
-                                    .grant()
-                                    .permissions()
-                                    .toValue());
-            return isLoginPending || record.vv().maxHlc() <= LoginTable.rightsSinceHlc(snapshot.image());
-        }
+        return record.vv().size() > 1 || rightsHistory.covers(record.key());
     }
 
     /** Like {@link SendContext#mayShare}, but counts the documents that are withheld. */
@@ -435,6 +430,7 @@ final class SendStream {
         documentsSinceCut = 0;
         bytesSinceCut = 0;
         shapes = null;
+        rightsHistory = null;
         discardCheckpoints();
     }
 }
