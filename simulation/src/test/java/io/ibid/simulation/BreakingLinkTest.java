@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
@@ -338,6 +340,52 @@ class BreakingLinkTest extends SessionFixture {
         awaitOverSmallSessions(2 * 1_200 * DOCUMENT_BYTES, () -> {
             lab.begin(device, t -> Lab.insert(t, "notes", "busy", "text", text(8)));
             return hasAll(device, added);
+        });
+    }
+
+    /** The device has too many evictions to name, so it reconciles, and finds that the other peer lacks the large document. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_surplus_document_crosses_once_if_a_backfill_or_a_stored_repair_has_it_too(boolean isBackfilled) {
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.RESUME_EVICTIONS, 0).install()) {
+            lab = Lab.slow(Link.SLOW.bytesPerSecond);
+            server = lab.peer(false);
+            device = lab.peer(false);
+            lab.start(server, List.of(), MENU);
+            lab.start(device, List.of(), OPEN_ORDERS);
+            List<String> held = insertOrders(server, 2, 1, 1);
+            sync();
+            lab.write(device, t -> Lab.insert(t, "orders", "large", "open", 1, "text", text(200_000)));
+
+            evict(held.subList(0, 1));
+            if (isBackfilled) {
+                lab.subscribe(server, OPEN_ORDERS);
+            } else {
+                runSession(); // stores the repair, and ends before it has arrived
+                evict(held.subList(1, 2));
+            }
+
+            Lab.process(device).database().sync().connect(server.address());
+            lab.run(400_000);
+
+            assertThat(lab.sent.stream().mapToInt(Lab.Sent::bytes).sum()).isBetween(200_000, 260_000);
+            assertThat(Lab.knows(server, "orders", "large")).isEqualTo(isBackfilled);
+        }
+    }
+
+    /** An eviction in each session voids the checkpoint, so only staged runs carry the backfill on. */
+    @Test
+    void a_backfill_without_a_checkpoint_reuses_what_it_has_staged_around_the_end_of_a_held_page() {
+        start(Link.SLOW, OPEN_ORDERS);
+        List<String> open = new ArrayList<>(insertOrders(server, 20, 1, 1));
+        insertOrders(server, SyncThreshold.FIRST_HELD_CANDIDATES.intValue(), 0, 1);
+        open.addAll(insertOrders(server, 300, 1, 1));
+
+        awaitOverSmallSessions(2 * open.size() * DOCUMENT_BYTES, () -> {
+            lab.write(device, t -> Lab.insert(t, "notes", "note"));
+            lab.write(device, t -> Lab.evict(t, "notes", "note"));
+            return hasAll(device, open);
         });
     }
 

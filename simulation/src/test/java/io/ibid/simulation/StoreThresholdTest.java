@@ -19,6 +19,7 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.decision.IndexWork;
 import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.decision.WriteRightsHistory;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Metadata;
@@ -116,6 +117,23 @@ class StoreThresholdTest {
             assertThat(SimulationRun.run(plan.with(tuning.recordingTo(COVERAGE)))
                             .violation())
                     .isNull();
+        }
+    }
+
+    @Test
+    void too_many_former_rights_cover_every_document() {
+        try (Tuning.Scope scope = install(StoreThreshold.FORMER_RIGHTS_BYTES, 100)) {
+            Shops shops = new Shops();
+            SimulatedPeer till = shops.device(Shops.of("a"));
+            DocumentKey neverPermitted = new DocumentKey("cars", DocumentId.of(Value.of("car")));
+            for (String shop : List.of("b", "c")) {
+                shops.logIn(till, Shops.of(shop));
+                shops.lab.run(200);
+                try (Published state = Lab.process(till).database().published()) {
+                    assertThat(WriteRightsHistory.of(state.image()).covers(neverPermitted))
+                            .isEqualTo(shop.equals("c"));
+                }
+            }
         }
     }
 

@@ -286,6 +286,12 @@ final class LaneSubscriptions {
         return false;
     }
 
+    /** Whether a subscription {@linkplain RemoteSubscription#isInFullBackfill in a full backfill} selects the document. */
+    boolean backfills(Record record) {
+        return on(record.key().collection()).stream()
+                .anyMatch(subscription -> subscription.isInFullBackfill() && subscription.selects(record));
+    }
+
     /** What the present subscriptions select. Any thread may test the result. */
     Predicate<Record> selection() {
         List<RemoteSubscription> present = all;

@@ -165,6 +165,11 @@ final class RemoteSubscription {
         return phase == Phase.RESUMED || phase == Phase.LIVE;
     }
 
+    /** Whether its backfill brings every selected document that the remote peer lacks, however old. */
+    boolean isInFullBackfill() {
+        return phase == Phase.RECONCILED || (since == 0 && !isComplete());
+    }
+
     /** The commit after which the scan must look for changes; {@link Long#MAX_VALUE} while it must ignore the subscription. */
     long since() {
         return isReconciling() ? Long.MAX_VALUE : since;

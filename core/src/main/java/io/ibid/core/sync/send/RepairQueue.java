@@ -25,7 +25,7 @@ final class RepairQueue {
 
     // A repair moves from unsent to sent, at the CUT on to closed, and at the ACK out of the store.
     private final Set<DocumentKey> unsent = new TreeSet<>();
-    private List<DocumentKey> sent = new ArrayList<>();
+    private final Set<DocumentKey> sent = new TreeSet<>();
     private List<DocumentKey> closed = new ArrayList<>();
 
     /** Whether the batch has been full, so that the store may hold more repairs. */
@@ -89,6 +89,11 @@ final class RepairQueue {
         return true;
     }
 
+    /** Whether the open unit has carried a repair of the document. */
+    boolean isSent(DocumentKey key) {
+        return sent.contains(key);
+    }
+
     /** Whether the next batch waits for an ACK. That takes a CUT, even if no document of this batch could be sent. */
     boolean isWaitingForAck() {
         return hasOverflowed && unsent.isEmpty() && !sent.isEmpty();
@@ -96,7 +101,7 @@ final class RepairQueue {
 
     void onCut() {
         closed.addAll(sent);
-        sent = new ArrayList<>();
+        sent.clear();
     }
 
     /** Removes the acknowledged repairs from the store. Returns whether the next batch must be loaded now. */

@@ -563,8 +563,9 @@ public final class Sender {
     public void enqueueSurplus(List<DocumentKey> surplus) {
         List<DocumentKey> documents;
         try (Published snapshot = host.published()) {
-            documents =
-                    surplus.stream().filter(key -> !isInBacklog(key, snapshot)).toList();
+            documents = surplus.stream()
+                    .filter(key -> !context.repairs().isSent(key) && !isInBacklog(key, snapshot))
+                    .toList();
         }
         if (!documents.isEmpty()) {
             context.repairs().store(documents);
@@ -573,14 +574,19 @@ public final class Sender {
         }
     }
 
-    /** Whether the live lane sends the document anyway, so that a repair would only double the backlog. */
+    /** Whether a lane sends the document anyway, so that a repair would only double the backlog. */
     private boolean isInBacklog(DocumentKey key, Published snapshot) {
+        Record record = snapshot.record(key);
+        if (record != null
+                && lanes.all().stream().anyMatch(lane -> lane.subscriptions().backfills(record))) {
+            return true;
+        }
         ChangeEntry change = snapshot.lastChange(key);
         return isResumed()
                 && change != null
                 && change.commit() > unit.acknowledged()
                 && !remote.storeId().equals(change.origin())
-                && lanes.live().subscriptions().selects(key.collection(), snapshot.record(key));
+                && lanes.live().subscriptions().selects(key.collection(), record);
     }
 
     private void loadRepairs() {
