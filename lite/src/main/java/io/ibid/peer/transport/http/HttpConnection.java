@@ -76,7 +76,7 @@ public final class HttpConnection implements Closeable {
         client.addHeaders(all);
         String target = uri.toASCIIString();
         if (Objects.requireNonNull(open).isForwarded()) {
-            ForwardProxy.authorize(uri, all::put);
+            ForwardProxy.authorizeForwarding(uri, all::put);
         } else {
             target = URI.create(target).getRawPath();
         }

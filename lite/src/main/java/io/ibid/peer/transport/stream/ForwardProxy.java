@@ -1,5 +1,7 @@
 package io.ibid.peer.transport.stream;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.Authenticator;
 import java.net.InetSocketAddress;
 import java.net.PasswordAuthentication;
@@ -7,9 +9,12 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Properties;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -22,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class ForwardProxy {
     /** The JDK lists Basic here by default, and reads the property once, when its HTTP client is first used. */
     private static final String DISABLED_FOR_TUNNELS = "jdk.http.auth.tunneling.disabledSchemes";
+
+    private static final String DISABLED_FOR_FORWARDING = "jdk.http.auth.proxying.disabledSchemes";
 
     public static final int AUTHENTICATION_REQUIRED = 407;
     public static final String REMEDY = "; the proxy needs a valid password: start the JVM with -Dhttps.proxyUser=USER,"
@@ -56,10 +63,33 @@ public final class ForwardProxy {
     /** As {@link #authorize} for a {@code CONNECT}. Like the JDK, it withholds the password unless the user has allowed Basic there. */
     public static void authorizeTunnel(URI url, BiConsumer<String, String> headers) {
         allowConfiguredPassword();
-        if (!System.getProperty(DISABLED_FOR_TUNNELS, "basic")
-                .toLowerCase(Locale.ROOT)
-                .contains("basic")) {
+        if (allowsBasic(DISABLED_FOR_TUNNELS, "Basic")) {
             authorize(url, headers);
+        }
+    }
+
+    /** As {@link #authorize} for a plain request that the proxy forwards, unless the user has forbidden Basic there. */
+    public static void authorizeForwarding(URI url, BiConsumer<String, String> headers) {
+        if (allowsBasic(DISABLED_FOR_FORWARDING, "")) {
+            authorize(url, headers);
+        }
+    }
+
+    private static boolean allowsBasic(String property, String jdkDefault) {
+        String set = System.getProperty(property);
+        String disabled = set != null ? set : fromNetProperties(property, jdkDefault);
+        return !disabled.toLowerCase(Locale.ROOT).contains("basic");
+    }
+
+    /** Reads the JDK's {@code conf/net.properties}. Android has no such file. */
+    private static String fromNetProperties(String property, String jdkDefault) {
+        try (InputStream in =
+                Files.newInputStream(Path.of(System.getProperty("java.home", ""), "conf", "net.properties"))) {
+            Properties properties = new Properties();
+            properties.load(in);
+            return properties.getProperty(property, "");
+        } catch (IOException | IllegalArgumentException unreadable) {
+            return jdkDefault;
         }
     }
 
