@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -44,7 +45,10 @@ public final class SystemBackports {
 
     @StaticOf(Files.class)
     public static Path writeString(Path file, CharSequence text, OpenOption... options) throws IOException {
-        return Files.write(file, text.toString().getBytes(StandardCharsets.UTF_8), options);
+        ByteBuffer encoded = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
+        byte[] bytes = new byte[encoded.remaining()];
+        encoded.get(bytes);
+        return Files.write(file, bytes, options);
     }
 
     @StaticOf(NetworkInterface.class)
