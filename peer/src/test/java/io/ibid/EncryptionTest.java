@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.DittoException.EncryptionExceptionReason;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.KeyChange;
+import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.testkit.Command;
 import io.ibid.testkit.Planted;
@@ -182,6 +184,7 @@ final class EncryptionTest {
         assertThat(folder()).doesNotExist();
         String photo = create(0);
         Files.writeString(folder().resolve("ditto_auth/logins.new"), SECRET);
+        ReplicaFolder.noteDivergence(folder(), SECRET, DataCipher.NONE);
         Path foreign = Files.writeString(folder().resolve("ditto_logs/.DS_Store"), "not ours");
         byte[] deviceKey = Files.readAllBytes(folder().resolve("ditto_auth/device_key"));
         String[] secrets = {SECRET, photo, new String(deviceKey, ISO_8859_1)};
@@ -200,6 +203,8 @@ final class EncryptionTest {
                     .hasMessageContaining("this process");
         }
         KeyChange.decrypt(options(folder(), 2));
+        assertThat(folder().resolve("ibid_encryption")).doesNotExist();
+        assertThat(ReplicaFolder.divergence(folder(), DataCipher.NONE)).isEqualTo(SECRET);
         assertThat(folder().resolve("ditto_auth/device_key")).hasBinaryContent(deviceKey);
         assertThat(foreign).hasContent("not ours");
         assertWhole(0);

@@ -110,7 +110,7 @@ final class LogFollower {
 
     private void run() {
         try {
-            String noted = ReplicaFolder.divergence(store.folder());
+            String noted = ReplicaFolder.divergence(store.folder(), store.cipher());
             if (noted != null) {
                 throw new DivergenceException(noted);
             }
@@ -131,7 +131,7 @@ final class LogFollower {
     private void diverge(DivergenceException cause) {
         try {
             appliedOffset = store.position().offset();
-            ReplicaFolder.noteDivergence(store.folder(), String.valueOf(cause.getMessage()));
+            ReplicaFolder.noteDivergence(store.folder(), String.valueOf(cause.getMessage()), store.cipher());
         } catch (IbidException e) {
             LOG.error("Cannot note in {} that the log has lost records: {}", store.folder(), e.getMessage());
         } finally {

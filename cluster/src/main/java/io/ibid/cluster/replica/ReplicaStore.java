@@ -9,6 +9,7 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
@@ -31,6 +32,7 @@ final class ReplicaStore implements AutoCloseable {
     private final Profile profile;
     private final DatabaseDirectory.Lock lock;
     private final StoreEngine engine;
+    private final DataCipher cipher;
     /** Null while it is being replaced, and when closed. */
     private @Nullable Storage storage;
 
@@ -43,12 +45,17 @@ final class ReplicaStore implements AutoCloseable {
         this.lock = DatabaseDirectory.lock(options);
         try {
             engine = DatabaseDirectory.engine(options);
+            cipher = DatabaseDirectory.cipherOf(options);
             storage = engine.open(storeFolder(), profile);
             requireReplica(storage);
         } catch (RuntimeException | Error e) {
             close();
             throw e;
         }
+    }
+
+    DataCipher cipher() {
+        return cipher;
     }
 
     private void requireReplica(Storage opened) {

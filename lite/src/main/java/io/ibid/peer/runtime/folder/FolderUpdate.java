@@ -84,6 +84,7 @@ final class FolderUpdate implements AutoCloseable {
             try {
                 DurableDirectory.sync(folder); // a kill may have come before the commit's own fsync
                 replaceEntries(staged, folder);
+                deleteUnusedKey(staged, folder);
                 DurableFile.move(staged.resolve(FormatMarker.FILE), folder.resolve(FormatMarker.FILE));
             } catch (IOException e) {
                 throw new IbidException(
@@ -94,6 +95,15 @@ final class FolderUpdate implements AutoCloseable {
         }
         if (Files.exists(staged) && FormatMarker.knownKind(folder) != null) {
             FileTree.delete(staged);
+        }
+    }
+
+    /** After a decryption, the old data key would still open earlier copies of the files. */
+    private static void deleteUnusedKey(Path staged, Path folder) throws IOException {
+        if (FormatMarker.knownKind(staged) != null && !FormatMarker.isEncrypted(staged)) {
+            Files.deleteIfExists(folder.resolve(DataKeyFile.FILE));
+            Files.deleteIfExists(folder.resolve(DataKeyFile.FILE + ".new"));
+            DurableDirectory.sync(folder);
         }
     }
 

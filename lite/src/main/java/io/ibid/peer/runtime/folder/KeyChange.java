@@ -65,7 +65,6 @@ public final class KeyChange {
                 return Outcome.UNCHANGED;
             }
             change.rewrite(DatabaseDirectory.cipherOf(options), null);
-            Files.delete(change.folder.resolve(DataKeyFile.FILE));
             return Outcome.DECRYPTED;
         });
     }
@@ -115,6 +114,7 @@ public final class KeyChange {
         DataCipher to = key == null ? DataCipher.NONE : DataCipher.random();
         try (FolderUpdate update = new FolderUpdate(folder)) {
             new SideFiles(folder, from).stage(update, to);
+            ReplicaFolder.stageDivergence(folder, update, from, to);
             Conversion.copyStore(
                     folder,
                     StoreKind.of(folder).engine(from),

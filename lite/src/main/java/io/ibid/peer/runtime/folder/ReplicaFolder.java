@@ -146,18 +146,28 @@ public final class ReplicaFolder {
     }
 
     /** Why the store was found to have writes that its log has lost; null if it never was. */
-    public static @Nullable String divergence(Path folder) {
+    public static @Nullable String divergence(Path folder, DataCipher cipher) {
         Path file = folder.resolve(DIVERGED);
         try {
-            return Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8).strip() : null;
+            return Files.exists(file) ? new String(cipher.readFile(file), UTF_8).strip() : null;
+        } catch (BrokenSealException e) {
+            return "the log has lost records, and the details in " + file + " are damaged";
         } catch (IOException e) {
             throw failure("read", file, e);
         }
     }
 
     /** The note stays until the store is {@linkplain #setAside set aside}. */
-    public static void noteDivergence(Path folder, String reason) {
-        writeIfChanged(folder.resolve(DIVERGED), (reason + "\n").getBytes(UTF_8), DataCipher.NONE);
+    public static void noteDivergence(Path folder, String reason, DataCipher cipher) {
+        writeIfChanged(folder.resolve(DIVERGED), (reason + "\n").getBytes(UTF_8), cipher);
+    }
+
+    /** Stages the note, if there is one, under another cipher. */
+    static void stageDivergence(Path folder, FolderUpdate update, DataCipher from, DataCipher to) throws IOException {
+        String reason = divergence(folder, from);
+        if (reason != null) {
+            to.writeFile(update.stage(DIVERGED), (reason + "\n").getBytes(UTF_8));
+        }
     }
 
     /**
