@@ -39,6 +39,11 @@ final class JournalledWrites implements Writes, Journal.Home {
     private final FileLengths lengths;
     private final StoreSize size;
     private final Journal journal;
+    private final long fileBytes;
+
+    /** Written since the size of the journal's file was last checked. That check waits for a concurrent write to the file. */
+    private long uncheckedBytes;
+
     /** The position of the last checkpoint. */
     private long checkpointed;
     /** What RocksDB's files held when the manifest's length was noted last. */
@@ -57,6 +62,7 @@ final class JournalledWrites implements Writes, Journal.Home {
         this.unlogged = settings.unlogged;
         this.lengths = lengths;
         this.size = size;
+        this.fileBytes = settings.journalFileBytes;
         this.journal = new Journal(new DiskFolder(directory), settings.journalFileBytes, this);
         try {
             if (!journal.recover(this::apply)) {
@@ -72,7 +78,19 @@ final class JournalledWrites implements Writes, Journal.Home {
     /** For one thread at a time, or else the journal and RocksDB would disagree about the order. */
     @Override
     public synchronized void write(byte[] batch) throws IOException {
+        syncIfOversized();
         journal.append(batch, position -> apply(batch, position));
+        uncheckedBytes += batch.length;
+    }
+
+    /** Back-pressure: a writer that stays ahead of all syncs waits for one, so that the journal can begin its next file. */
+    private void syncIfOversized() throws IOException {
+        if (uncheckedBytes >= fileBytes) {
+            uncheckedBytes = 0;
+            if (journal.isOversized()) {
+                journal.sync();
+            }
+        }
     }
 
     /** The checkpoint keeps the files a prefix of the writes, and leaves no older entry that a replay would put on top. */
