@@ -83,6 +83,7 @@ class SdkThresholdTest {
         }
         aBorrowedLoopKeepsTheOrderOfItsTasks();
         onlyASlowContinuationIsOvertaken();
+        moreContinuationsThanThreadsMayWaitForLaterStages();
         aBlockedListenerAndABlockedWorkerStopNothingElse();
         closingEndsWorkThatDoesNotEndByItself();
         logFilesRotateInOrderAlsoAfterTheClockWasSetBack();
@@ -184,6 +185,18 @@ class SdkThresholdTest {
                 released.complete(1);
                 assertThat(overtook.join()).isEqualTo(slowNs == 0);
             }
+        }
+    }
+
+    private void moreContinuationsThanThreadsMayWaitForLaterStages() {
+        try (Tuning.Scope scope = production.with(SdkThreshold.STAGE_THREADS, 2).install();
+                Stages stages = new Stages("test", IllegalStateException::new)) {
+            CompletableFuture<Integer> last = new CompletableFuture<>();
+            List<CompletableFuture<Integer>> waiting = IntStream.range(0, 6)
+                    .mapToObj(i -> stages.<Integer, Integer>submit(() -> i, result -> last.join()))
+                    .toList();
+            assertThat(stages.submit(() -> 7, last::complete)).succeedsWithin(Wait.LIMIT);
+            assertThat(waiting).map(CompletableFuture::join).containsOnly(7);
         }
     }
 

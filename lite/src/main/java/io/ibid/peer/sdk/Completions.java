@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs parts of the application, which mostly take microseconds: less than to wake a thread. So one thread runs them one after another, and as soon as
  * one takes long, another thread continues with the rest; the one that is held up ends when it comes back. A part that blocks for ever
- * delays others by a millisecond at most. Any thread.
+ * delays others by a millisecond, while there are threads to spare. Any thread.
  */
 final class Completions {
 
@@ -24,7 +24,7 @@ final class Completions {
 
     private boolean isWatched;
 
-    /** @param threads runs everything at once, on as many threads as that takes */
+    /** @param threads runs every task even if earlier ones block */
     Completions(Executor threads) {
         this.threads = threads;
         this.soon = CompletableFuture.delayedExecutor(1, TimeUnit.MILLISECONDS, threads);

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs what the API promises as a stage. All work of one database begins in the order in which it was submitted, on one thread, the lane. The
- * stages complete on other threads, made as needed, so that what an application hangs on a stage may block, and even wait for the
+ * stages complete on the {@link StageThreads}, so that what an application hangs on a stage may block, and even wait for the
  * next stage, without holding up the database. Threads end by themselves after some seconds without work, and at close.
  *
  * <p>Writes do not wait for each other's disk: {@link #submitAhead} begins one while those before it become durable, many with one sync. Everything
@@ -30,7 +30,8 @@ public final class Stages implements AutoCloseable {
 
     private final Supplier<? extends Exception> closedError;
     private final ThreadPoolExecutor lane;
-    private final ThreadPoolExecutor callbacks;
+    private final ThreadPoolExecutor pool;
+    private final StageThreads callbacks;
     private final Completions completions;
     private final int aheadMax = PIPELINED_WRITES.intValue();
     private final Semaphore ahead = new Semaphore(aheadMax);
@@ -51,7 +52,7 @@ public final class Stages implements AutoCloseable {
                 new LinkedBlockingQueue<>(),
                 StatementThread.factory(name + "-statements-"));
         lane.allowCoreThreadTimeOut(true);
-        callbacks = new ThreadPoolExecutor(
+        pool = new ThreadPoolExecutor(
                 0,
                 Integer.MAX_VALUE,
                 IDLE_THREAD_MS.value(),
@@ -59,7 +60,8 @@ public final class Stages implements AutoCloseable {
                 new SynchronousQueue<>(),
                 StatementThread.factory(name + "-stage-"),
                 // After close there is no pool any more, but whoever waits for a stage is still to be told.
-                (task, pool) -> Threads.daemon(name + "-stage-late", task).start());
+                (task, closed) -> Threads.daemon(name + "-stage-late", task).start());
+        callbacks = new StageThreads(pool);
         completions = new Completions(callbacks);
     }
 
@@ -260,7 +262,7 @@ public final class Stages implements AutoCloseable {
     public void close() {
         refuseNew();
         lane.shutdown();
-        callbacks.shutdown();
+        pool.shutdown();
     }
 
     /** Waits for the latch; an interrupt of the thread shows when that is over. */

@@ -16,6 +16,8 @@ public enum SdkThreshold implements Threshold {
     PIPELINED_WRITES(Range.tunable(64, 1, 3)),
     /** Time that the application's continuation of a stage may take before another thread runs the following ones. */
     SLOW_CONTINUATION_NS(Range.tunable(100_000, 0, 1_000)),
+    /** Threads that run the application's continuations and transactions; further ones wait, unless all of these are blocked. */
+    STAGE_THREADS(Range.limit(64)),
     /** Tasks of other threads that a thread runs while it borrows the loop. */
     BORROWED_LOOP_TASKS(Range.tunable(16, 0, 1)),
     /** Time that an observer's listener may take while others wait, before its thread is replaced. */

@@ -1,0 +1,99 @@
+package io.ibid.peer.sdk;
+
+import static io.ibid.peer.threshold.SdkThreshold.STAGE_THREADS;
+
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits the threads that run parts of the application, and queues the other parts. A part may wait for a queued one, so a fixed limit could
+ * deadlock. The limit therefore rises by one whenever the queue has stood still for {@link #STALL_MS}. Thread-safe.
+ */
+final class StageThreads implements Executor {
+    private static final long STALL_MS = 20;
+
+    private final Executor threads;
+    private final Executor later;
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private int running;
+
+    /** By how much the limit has risen. */
+    private int extra;
+
+    private boolean isWatched;
+    private boolean hasMoved;
+
+    /** @param threads runs everything at once */
+    StageThreads(Executor threads) {
+        this(threads, CompletableFuture.delayedExecutor(STALL_MS, TimeUnit.MILLISECONDS, threads));
+    }
+
+    StageThreads(Executor threads, Executor later) {
+        this.threads = threads;
+        this.later = later;
+    }
+
+    @Override
+    public void execute(Runnable part) {
+        if (admit(part)) {
+            threads.execute(() -> runFrom(part));
+        }
+    }
+
+    private synchronized boolean admit(Runnable part) {
+        if (!STAGE_THREADS.isReachedBy(running - extra)) {
+            running++;
+            return true;
+        }
+        waiting.add(part);
+        if (!isWatched) {
+            watch();
+        }
+        return false;
+    }
+
+    private void watch() {
+        isWatched = true;
+        hasMoved = false;
+        later.execute(() -> runFrom(takeIfStalled()));
+    }
+
+    private synchronized @Nullable Runnable takeIfStalled() {
+        Runnable part = hasMoved ? null : waiting.poll();
+        if (part != null) {
+            running++;
+            extra++;
+        }
+        isWatched = false;
+        if (!waiting.isEmpty()) {
+            watch();
+        }
+        return part;
+    }
+
+    private void runFrom(@Nullable Runnable first) {
+        for (Runnable part = first; part != null; part = next()) {
+            try {
+                part.run();
+            } catch (RuntimeException | Error e) {
+                Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), e);
+            }
+            Thread.interrupted(); // an interrupt is not meant for the next part
+        }
+    }
+
+    private synchronized @Nullable Runnable next() {
+        hasMoved = true;
+        if (waiting.isEmpty()) {
+            running--;
+            if (!STAGE_THREADS.isReachedBy(running)) {
+                extra = 0;
+            }
+        }
+        return waiting.poll();
+    }
+}
