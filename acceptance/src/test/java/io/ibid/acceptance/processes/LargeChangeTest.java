@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.Store;
 import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -31,8 +33,6 @@ class LargeChangeTest {
     private static final int UPDATED = 12_000;
     private static final String UPDATE = "UPDATE c SET n = n + 1";
     private static final int DOCUMENTS_PER_STATEMENT = 2_000;
-    private static final int HALVES = Boolean.getBoolean("ibid.long") ? 10 : 1;
-    private static final int TRIES_MAX = 10 + 3 * HALVES;
 
     @TempDir
     private Path folder;
@@ -148,14 +148,15 @@ class LargeChangeTest {
             insert(server.http(), UPDATED, () -> "x".repeat(1_000));
         }
         long value = 0;
-        int halves = 0;
-        for (int tries = 0; tries < TRIES_MAX && halves < HALVES; tries++) {
-            try (Child server = serve(small)) {
-                killWhileItWrites(server, 1 + tries % 10, tries % 3 != 0);
+        Map<String, String> debugged = new HashMap<>(small);
+        debugged.put("JAVA_TOOL_OPTIONS", Debugger.OPTIONS);
+        for (KillPoint point : KillPoint.values()) {
+            try (Child server = serve(debugged)) {
+                killAt(point, server);
             }
             Left left = left(value);
-            halves += left == Left.HALF ? 1 : 0;
-            if (left == Left.HALF && halves % 2 == 0) {
+            assertThat(left).as("after a kill " + point).isEqualTo(point.left);
+            if (point == KillPoint.BETWEEN_PARTS) {
                 check();
             }
             try (Child server = serve(small)) {
@@ -165,26 +166,39 @@ class LargeChangeTest {
                 assertThat(groups).as("after a kill that left " + left).hasSize(1);
                 assertThat(groups.getFirst().get("documents")).isEqualTo(Value.of(UPDATED));
                 long found = ((Value.Int) groups.getFirst().get("n")).value();
-                assertThat(found).isBetween(left == Left.NOTHING ? value : value + 1, value + 1);
+                assertThat(found).isEqualTo(left == Left.NOTHING ? value : value + 1);
                 value = found;
                 assertThat(StoreFiles.bulkFiles(folder.resolve("data"))).isEmpty();
             }
         }
-        assertThat(halves).as("kills between the first part and the last").isPositive();
+
         check();
     }
 
     /** The documents go into the sorted files of a bulk write. After its commit, the change index follows in parts. */
-    private void killWhileItWrites(Child server, int files, boolean awaitsCommit) throws Exception {
-        Path data = folder.resolve("data");
+    private enum KillPoint {
+        BEFORE_THE_COMMIT(Left.NOTHING),
+        BEFORE_THE_PARTS(Left.HALF),
+        BETWEEN_PARTS(Left.HALF),
+        BEFORE_THE_RESPONSE(Left.ALL);
+
+        final Left left;
+
+        KillPoint(Left left) {
+            this.left = left;
+        }
+    }
+
+    private void killAt(KillPoint point, Child server) throws Exception {
+        Debugger debugger = new Debugger(server.pid());
         Thread update = Thread.startVirtualThread(() -> tryUpdate(server.http()));
-        Wait.explained(server::log)
-                .everyMs(1)
-                .untilTrue(() -> !update.isAlive() || StoreFiles.bulkFiles(data).size() >= files);
-        if (awaitsCommit) {
-            Wait.explained(server::log)
-                    .everyMs(1)
-                    .untilTrue(() -> StoreFiles.bulkFiles(data).isEmpty());
+        debugger.runTo(RocksStorage.class, "ingest", 1);
+        assertThat(StoreFiles.bulkFiles(folder.resolve("data"))).hasSizeGreaterThan(1);
+        switch (point) {
+            case BEFORE_THE_COMMIT -> {}
+            case BEFORE_THE_PARTS -> debugger.runTo(RocksStorage.class, "write", 1);
+            case BETWEEN_PARTS -> debugger.runTo(RocksStorage.class, "write", 2);
+            case BEFORE_THE_RESPONSE -> debugger.runTo(Store.class, "publish", 1);
         }
         server.kill();
         update.join();

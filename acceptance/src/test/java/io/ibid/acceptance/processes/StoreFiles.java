@@ -24,7 +24,7 @@ final class StoreFiles {
 
     /** The sorted files of a bulk write that is not committed yet. */
     static List<Path> bulkFiles(Path data) throws IOException {
-        return files(data, ".tmp").stream()
+        return files(data, "tmp").stream()
                 .filter(file -> file.getFileName().toString().startsWith("bulk-"))
                 .toList();
     }
