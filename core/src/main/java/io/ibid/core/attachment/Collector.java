@@ -368,16 +368,17 @@ final class Collector {
             } else if (removed.isEmpty()) {
                 end(null);
             } else {
-                if (erases
-                        && removed.stream().anyMatch(content -> !content.head().isFile())) {
-                    inventory.table.eraseRemovedContents();
-                }
-                Runnable files = () -> removed.stream()
-                        .filter(content -> content.head().isFile())
-                        .forEach(
-                                content -> inventory.blobs().delete(content.id().toString()));
-                inventory.env.offload().run(files, this::end);
+                inventory.env.offload().run(this::deleteContents, this::end);
             }
+        }
+
+        private void deleteContents() {
+            if (erases && removed.stream().anyMatch(content -> !content.head().isFile())) {
+                inventory.table.eraseRemovedContents();
+            }
+            removed.stream()
+                    .filter(content -> content.head().isFile())
+                    .forEach(content -> inventory.blobs().delete(content.id().toString()));
         }
 
         private void end(@Nullable Throwable failure) {

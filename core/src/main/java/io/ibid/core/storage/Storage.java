@@ -37,7 +37,10 @@ public interface Storage extends AutoCloseable {
     /** Returns once every batch whose {@link #write} returned before this call is on disk. */
     void sync();
 
-    /** Makes the removed and overwritten values of keys with these prefixes leave the storage's files soon. Any thread; does not block. */
+    /**
+     * Makes the removed and overwritten values of keys with these prefixes leave the storage's files soon. Waits until the request is durable, so
+     * that the next process finishes it after a crash. Any thread but the loop's.
+     */
     default void erase(List<byte[]> keyPrefixes) {}
 
     /** Roughly the bytes that the data takes on disk, or will once it is flushed, without logs; 0 for a storage without files. Any thread. */

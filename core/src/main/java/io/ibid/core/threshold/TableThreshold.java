@@ -8,6 +8,9 @@ public enum TableThreshold implements Threshold {
     /** This many data blocks share an index block and a Bloom filter. */
     TABLE_PARTITION_BLOCKS(Range.tunable(64, 1, 8)),
 
+    /** This many tables keep their file open. Further ones, as of a large bulk write, open it for each read. */
+    OPEN_TABLES(Range.tunable(256, 2, 16)),
+
     /** The block cache evicts beyond this size, or beyond its part of the memory budget if that is less. */
     BLOCK_CACHE_BYTES(Range.tunable(64 << 20, 1 << 10, 64 << 10)),
 

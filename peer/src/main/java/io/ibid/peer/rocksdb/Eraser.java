@@ -3,6 +3,7 @@ package io.ibid.peer.rocksdb;
 import io.ibid.core.env.Logs;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.platform.Threads;
 import java.io.IOException;
@@ -57,8 +58,12 @@ final class Eraser implements AutoCloseable {
 
     private volatile boolean isPending;
 
+    /** Guarded by {@code this}. */
+    private long requests;
+
     // Confined to the thread.
     private final SortedSet<byte[]> prefixes = new TreeSet<>(Arrays::compareUnsigned);
+    private long lastRequest;
     private long removedUpToSequence;
     private long delayMs = DELAY_MS;
     private boolean isScheduled;
@@ -80,20 +85,38 @@ final class Eraser implements AutoCloseable {
         }
     }
 
-    void erase(List<byte[]> keyPrefixes) {
-        isPending = true;
+    synchronized void erase(List<byte[]> keyPrefixes) {
+        long request = record();
         thread.execute(() -> {
-            isPending = true;
+            lastRequest = request;
             prefixes.addAll(keyPrefixes);
             removedUpToSequence = database.getLatestSequenceNumber();
             pinningSnapshot = NO_SNAPSHOT;
-            try {
-                Files.write(directory.resolve(MARKER), new byte[0]);
-            } catch (IOException cause) {
-                log.warn("Recording a pending erasure in the store {} failed: {}", directory, cause.getMessage());
-            }
             schedule();
         });
+    }
+
+    /** Makes a request durable, and returns its number. */
+    private synchronized long record() {
+        isPending = true;
+        Path marker = directory.resolve(MARKER);
+        try {
+            if (!thread.isShutdown() && !Files.exists(marker)) {
+                Files.createFile(marker);
+                DurableDirectory.sync(directory);
+            }
+        } catch (IOException cause) {
+            log.warn("Recording a pending erasure in the store {} failed: {}", directory, cause.getMessage());
+        }
+        return ++requests;
+    }
+
+    /** Deletes the marker, unless a request has come in during the compaction. */
+    private synchronized void recordCompletion() throws IOException {
+        if (lastRequest == requests) {
+            Files.deleteIfExists(directory.resolve(MARKER));
+            isPending = false;
+        }
     }
 
     void snapshotClosed() {
@@ -122,9 +145,8 @@ final class Eraser implements AutoCloseable {
             delayMs = Math.max(DELAY_MS, REST_PER_WORK * TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
             pinningSnapshot = oldest < removedUpToSequence ? oldest : NO_SNAPSHOT;
             if (pinningSnapshot == NO_SNAPSHOT) {
-                Files.deleteIfExists(directory.resolve(MARKER));
+                recordCompletion();
                 prefixes.clear();
-                isPending = false;
             } else if (oldestSnapshot() != oldest) {
                 schedule();
             }

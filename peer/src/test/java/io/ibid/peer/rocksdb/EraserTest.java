@@ -45,6 +45,7 @@ class EraserTest {
             try (Snapshot earlier = storage.snapshot()) {
                 write(storage, true);
                 storage.erase(List.of(new byte[] {Keys.DOCUMENTS}));
+                assertThat(directory.resolve("erasure-pending")).exists();
                 Wait.until(() -> !holdsSecret(".wal"));
                 assertThat(earlier.get(KEY)).isNotNull();
             }

@@ -14,6 +14,7 @@ import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.TableThreshold;
 import io.ibid.core.threshold.Tuning;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -119,9 +120,33 @@ class SortedStorageTest {
         }
         assertThat(warnings).singleElement().asString().contains("no space left");
         assertThat(folder.freeBytes()).isEqualTo(BYTES / 4);
+        long writtenBefore = folder.writtenBytes();
+        for (int step = 0; step < 600; step++) {
+            background.runOne(random);
+        }
+        assertThat(folder.writtenBytes() - writtenBefore)
+                .as("written by retries in about 200 reviews")
+                .isBetween(1L, 2 * BYTES);
+
         removeAllBut(ENTRIES / 10);
-        background.runAll();
+        for (int step = 0; step < 60; step++) {
+            background.runOne(random);
+        }
         assertThat(folder.usedBytes()).isLessThan(BYTES / 8);
+    }
+
+    @Test
+    void a_bulk_write_of_many_batches_keeps_few_files_open() {
+        try (BulkWrite bulk = Objects.requireNonNull(storage.startBulkWrite(Long.MAX_VALUE))) {
+            for (int i = 0; i < ENTRIES; i += 10) {
+                bulk.add(puts(i, i + 10));
+            }
+            bulk.commit();
+        }
+        assertThat(count(storage)).isEqualTo(ENTRIES);
+        assertThat(folder.openFiles()).isEqualTo(TableThreshold.OPEN_TABLES.intValue());
+        background.runAll();
+        assertThat(count(storage)).isEqualTo(ENTRIES);
     }
 
     @Test
@@ -157,7 +182,6 @@ class SortedStorageTest {
         storage.sync();
         background.runAll();
         storage.erase(List.of(secret));
-        background.runOne(new Random(0));
         SimulatedFolder crashed = folder.afterPowerCut(new Random(0));
         assertThat(filesWithSecret(crashed)).isNotEmpty();
         try (Storage reopened = SortedStorage.open(crashed, options)) {

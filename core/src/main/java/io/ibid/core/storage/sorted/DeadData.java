@@ -24,7 +24,7 @@ final class DeadData {
                 && DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(deadBytes);
     }
 
-    private static long estimateBytes(View view) {
+    static long estimateBytes(View view) {
         List<Run> runs = view.version().runs;
         long stride = view.version().bytes / SAMPLES + 1;
         long offset = stride / 2;

@@ -27,6 +27,9 @@ final class Maintenance {
     private final AtomicLong bytesSinceReview = new AtomicLong();
     private final AtomicBoolean isEraseRequested = new AtomicBoolean();
 
+    /** Held while a request is recorded, so that the end of an earlier erasure cannot overwrite it. Taken after {@code this}. */
+    private final Object erasureRecord = new Object();
+
     private enum Erasure {
         IDLE,
         MERGING,
@@ -35,6 +38,7 @@ final class Maintenance {
 
     private Erasure erasure = Erasure.IDLE;
     private long erasureSteps;
+    private final MergeBackoff backoff = new MergeBackoff();
 
     Maintenance(
             SortedStorage storage, Head head, Catalog catalog, Flusher flusher, Merges merges, StoreOptions options) {
@@ -91,8 +95,12 @@ final class Maintenance {
         review.schedule(DiskThreshold.RECLAIM_DELAY_MS.startTimer());
     }
 
+    /** Records the request in the manifest. If that fails, the next step does. */
     void erase() {
-        isEraseRequested.set(true);
+        synchronized (erasureRecord) {
+            isEraseRequested.set(true);
+            attempt(this::recordErasing);
+        }
         scheduleMerge();
     }
 
@@ -107,15 +115,25 @@ final class Maintenance {
     }
 
     private void merge() throws IOException {
-        if (step()) {
-            scheduleMerge();
+        if (backoff.isPaused()) {
+            return;
+        }
+        try {
+            if (step()) {
+                scheduleMerge();
+            } else {
+                backoff.reset();
+            }
+        } catch (IOException | RuntimeException | Error failure) {
+            backoff.onFailure(merges.freeBytes());
+            throw failure;
         }
     }
 
     /** Returns false if there was nothing to do. */
     private boolean step() throws IOException {
         if (isEraseRequested.get()) {
-            recordErasing(true);
+            recordErasing();
             if (erasure == Erasure.IDLE) {
                 startErasure();
             }
@@ -128,21 +146,26 @@ final class Maintenance {
         boolean hasMerged = merges.step();
         erasureSteps++;
         if (erasure == Erasure.MERGING && !merges.isFullPending()) {
-            recordErasing(isEraseRequested.get());
+            recordErasing();
             erasure = Erasure.PAUSED;
             endPause.schedule(ERASE_PAUSE_MS_PER_STEP * erasureSteps);
         }
         return hasMerged;
     }
 
-    private void recordErasing(boolean isErasing) throws IOException {
-        if (catalog.manifest().isErasing() != isErasing) {
-            catalog.update(manifest -> manifest.withErasing(isErasing));
+    private void recordErasing() throws IOException {
+        synchronized (erasureRecord) {
+            boolean isErasing = isEraseRequested.get();
+            if (catalog.manifest().isErasing() != isErasing) {
+                catalog.update(manifest -> manifest.withErasing(isErasing));
+            }
         }
     }
 
     private void startErasure() throws IOException {
-        isEraseRequested.set(false);
+        synchronized (erasureRecord) {
+            isEraseRequested.set(false);
+        }
         try {
             storage.checkpoint();
         } catch (IOException | RuntimeException | Error failure) {
@@ -157,6 +180,9 @@ final class Maintenance {
     /** Retries what has failed, and gives space back: that of dead data in any case, and that of the journal once writes pause. */
     private void review() throws IOException {
         DiskThreshold.RECLAIM_DELAY_MS.expired();
+        if (backoff.isPaused()) {
+            reviewBackoff();
+        }
         scheduleFlush();
         scheduleMerge();
         long journalBytes =
@@ -174,6 +200,16 @@ final class Maintenance {
         }
     }
 
+    private void reviewBackoff() {
+        View view = head.retain();
+        try {
+            backoff.onReview(merges.freeBytes(), DeadData.estimateBytes(view));
+        } finally {
+            view.version().release();
+        }
+        scheduleReview();
+    }
+
     private void reclaim() throws IOException {
         View view = head.retain();
         try {
@@ -186,10 +222,12 @@ final class Maintenance {
         }
     }
 
-    /** Waits for a step in progress. The head is closed, so no other follows. */
+    /** Waits for a step or a request in progress. The head is closed, so no other follows. */
     synchronized void stop() {
         memory.removeOverdraftListener(overdraftListener);
-        List.of(flush, merge, review, endPause, shrink).forEach(Job::cancel);
+        synchronized (erasureRecord) {
+            List.of(flush, merge, review, endPause, shrink).forEach(Job::cancel);
+        }
     }
 
     /** Reclaims and erases for a bounded time, because a short-lived process never reaches a review. */

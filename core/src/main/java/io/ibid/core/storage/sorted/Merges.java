@@ -46,6 +46,10 @@ final class Merges implements AutoCloseable {
         this.isDeferred = isDeferred;
     }
 
+    long freeBytes() {
+        return tables.folder.freeBytes();
+    }
+
     boolean isDeferred() {
         return isDeferred;
     }
@@ -64,6 +68,7 @@ final class Merges implements AutoCloseable {
         long allowed = isDeferred ? DiskThreshold.DEFERRED_MERGE_FILES.value() : 0;
         boolean hasWork = TableThreshold.MERGE_BACKLOG_RUNS.isExceededBy(runs().size() - allowed);
         while (hasWork && TableThreshold.MERGE_BACKLOG_RUNS.isExceededBy(backlog() - allowed)) {
+            head.checkOpen(); // closing waits for the writer
             hasWork = step();
         }
     }

@@ -3,7 +3,6 @@ package io.ibid.core.storage.sorted;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.SortedArrays;
 import io.ibid.core.storage.file.FileCipher;
-import io.ibid.core.storage.file.OpenFile;
 import io.ibid.core.storage.file.StoreCipher;
 import java.io.IOException;
 import java.util.Arrays;
@@ -31,7 +30,7 @@ final class Table {
     final long tombstones;
 
     private final TableFiles files;
-    private final OpenFile file;
+    private final TableHandle file;
     private final FileCipher cipher;
     private final byte[][] lastKeys;
     private final Partition[] partitions;
@@ -40,7 +39,7 @@ final class Table {
     /** The versions that contain it. */
     private final AtomicInteger references = new AtomicInteger();
 
-    Table(TableFiles files, Descriptor descriptor, OpenFile file, FileCipher cipher) {
+    Table(TableFiles files, Descriptor descriptor, TableHandle file, FileCipher cipher) {
         this.files = files;
         this.descriptor = descriptor;
         this.file = file;

@@ -1,7 +1,6 @@
 package io.ibid.core.storage.sorted;
 
 import io.ibid.core.storage.file.Folder;
-import io.ibid.core.storage.file.OpenFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Creates, opens and deletes the tables of a store. Thread-safe. */
@@ -21,6 +21,7 @@ final class TableFiles implements AutoCloseable {
 
     private final StoreOptions options;
     private final AtomicLong lastNumber = new AtomicLong();
+    private final AtomicInteger keptFiles = new AtomicInteger();
     private final Set<Table> open = new LinkedHashSet<>();
     private final Queue<Table> discarded = new ConcurrentLinkedQueue<>();
     private final Job deletion;
@@ -56,7 +57,7 @@ final class TableFiles implements AutoCloseable {
 
     Table open(Table.Descriptor descriptor) throws IOException {
         String name = descriptor.name().file();
-        OpenFile file = folder.open(name);
+        TableHandle file = new TableHandle(folder, name, keptFiles);
         try {
             Table table = new Table(this, descriptor, file, options.cipher().forFile(name, descriptor.salt()));
             table.checkSalt();
