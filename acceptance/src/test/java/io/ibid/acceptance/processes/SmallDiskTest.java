@@ -11,10 +11,13 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.value.Value;
 import io.ibid.peer.engine.Profile;
+import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.Conversion;
 import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.StoreKind;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -270,6 +273,50 @@ class SmallDiskTest {
                 assertThat(snapshot.get(key(number))).as("value %s", number).hasSize(100_000);
             }
             assertThat(snapshot.get(key(last + 1))).isNull();
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_device_that_has_filled_its_disk_recovers_by_eviction_alone() throws Exception {
+        try (SmallDisk disk = new SmallDisk(folder.resolve("disk"), 64)) {
+            Files.createDirectories(disk.mountPoint().resolve("t"));
+            try (OpenDatabase database = OpenDatabase.open(
+                    kind.chosenIn(DatabaseOptions.peer(disk.root().resolve("t"), "t")))) {
+                int count = 0;
+                while (tryToInsert(database, count)) {
+                    count++;
+                }
+                assertThat(database.isReadOnly()).isTrue();
+
+                database.execute("EVICT FROM things WHERE n % 2 = 0", Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)
+                        .close();
+                for (int more = 0; more < count / 3; more++) {
+                    int number = count + more;
+                    Wait.until(() -> tryToInsert(database, number));
+                }
+                try (Execution all = database.execute(IDS, Value.Struct.EMPTY, ExecuteOptions.FLEXIBLE)) {
+                    assertThat(all.rest()).hasSize(count / 2 + count / 3);
+                }
+            }
+        }
+    }
+
+    private static boolean tryToInsert(OpenDatabase database, int number) {
+        Value.Struct arguments = Value.Struct.builder()
+                .put("n", Value.of(number))
+                .put("text", Value.of("x".repeat(20_000)))
+                .build();
+        try {
+            database.execute(
+                            "INSERT INTO things DOCUMENTS ({'n': :n, 'text': :text})",
+                            arguments,
+                            ExecuteOptions.FLEXIBLE)
+                    .close();
+            return true;
+        } catch (IbidException e) {
+            assertThat(e).hasMessageContaining("the disk is full");
+            return false;
         }
     }
 }

@@ -106,8 +106,10 @@ public final class Database {
                 new ContentDestinations(
                         config.sync().isServer(), sync, () -> presence().graph()));
         publisher.listen(attachments::onCommit);
-        publisher.listen(commit -> ForbiddenDataErasure.eraseAfter(
-                commit, sync.access().login().grant().permissions(), env.durable(), attachments));
+        writer.whenWritten(commit -> ForbiddenDataErasure.eraseDocuments(
+                commit, sync.access().login().grant().permissions(), env.durable()));
+        publisher.listen(commit -> ForbiddenDataErasure.discardContents(
+                commit, sync.access().login().grant().permissions(), attachments));
         sync.status().undelivered().add(new ContentWork(sync, attachments, contents));
         store.register(attachments.missing());
         this.presence = new Presence(

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** Erases evicted documents that this device's login may not read from the files, and deletes the contents of such copies. Stateless. */
 final class ForbiddenDataErasure {
@@ -22,21 +23,33 @@ final class ForbiddenDataErasure {
     private ForbiddenDataErasure() {}
 
     /** The release of a retained copy counts as an eviction too. */
-    static void eraseAfter(Commit commit, Permissions login, Storage storage, Attachments attachments) {
+    private static void forEachForbidden(Commit commit, Permissions login, Consumer<DocumentKey> action) {
         if (!commit.evicts() || commit.collections().stream().allMatch(login::mayReadAll)) {
             return;
         }
-        SortedSet<String> collections = new TreeSet<>();
-        RetainedDocuments retained = commit.before().retained();
         for (Touch touch : commit.touched()) {
             DocumentKey key = touch.key();
             if (touch.evicted()
                     && DocumentKey.isUserCollection(key.collection())
                     && !login.mayRead(key.collection(), key.id())) {
-                collections.add(key.collection());
-                RetainedDocuments.references(retained.copies(key)).forEach(attachments::discard);
+                action.accept(key);
             }
         }
+    }
+
+    /** Loop, when the commit is published. */
+    static void discardContents(Commit commit, Permissions login, Attachments attachments) {
+        forEachForbidden(
+                commit,
+                login,
+                key -> RetainedDocuments.references(commit.before().retained().copies(key))
+                        .forEach(attachments::discard));
+    }
+
+    /** Lock holder, so that the request is durable before the commit is acknowledged. */
+    static void eraseDocuments(Commit commit, Permissions login, Storage storage) {
+        SortedSet<String> collections = new TreeSet<>();
+        forEachForbidden(commit, login, key -> collections.add(key.collection()));
         if (!collections.isEmpty()) {
             List<byte[]> prefixes = new ArrayList<>();
             collections.forEach(

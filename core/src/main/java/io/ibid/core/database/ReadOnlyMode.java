@@ -42,6 +42,18 @@ final class ReadOnlyMode {
         return current != null && mayRecoverFrom(current);
     }
 
+    /** Whether the storage works, and only the {@link DiskReserve} is reached. */
+    boolean admitsRemovals() {
+        return cause.get() instanceof DiskReserve.Reached;
+    }
+
+    /** Replaces no other cause. */
+    void enterReserve(DiskReserve.Reached reached) {
+        if (cause.compareAndSet(null, reached)) {
+            LOG.error("{}", reached.getMessage());
+        }
+    }
+
     /** A permanent cause is never replaced. */
     void enter(Throwable failure) {
         Throwable before = cause.getAndUpdate(known -> known == null || mayRecoverFrom(known) ? failure : known);
@@ -63,11 +75,11 @@ final class ReadOnlyMode {
         }
     }
 
-    /** The error for a write that begins now; null while the database accepts writes. */
+    /** The error for a write that begins now; null while the database accepts writes, or at least removals. */
     @Nullable
     IbidException rejection() {
         Throwable current = cause.get();
-        if (current == null) {
+        if (current == null || current instanceof DiskReserve.Reached) {
             return null;
         }
         if (endsTerm(current)) {

@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WritePath implements Writer {
     private static final long PROBE_INTERVAL_MS = 1_000;
+    private static final String UNCONFIRMED_AT_CLOSE =
+            "The database was closed before a write was confirmed; it may or may not be stored";
 
     /** Carries the writes that a lock holder has performed to the loop. */
     @FunctionalInterface
@@ -64,6 +66,7 @@ public final class WritePath implements Writer {
     private final CommitPipeline pipeline;
     private final Timers timers;
     private final DiskQuota quota;
+    private final DiskReserve reserve;
     private final ReadOnlyMode readOnly = new ReadOnlyMode();
 
     /** Loop only. */
@@ -75,11 +78,18 @@ public final class WritePath implements Writer {
     /** Written by the lock holder. */
     private volatile long lastCommit;
 
+    /** Whether the lock holder is changing the store. It sets this before it reads {@link #isStopped}. */
+    private volatile boolean isWriting;
+
+    private volatile boolean isStopped;
+    private volatile Consumer<Commit> writeListener = commit -> {};
+
     WritePath(Env env, DatabaseConfig config, Store store, CommitPipeline.Publisher publisher) {
         this.store = store;
         this.offload = env.offload();
         this.timers = env.timers();
         this.quota = new DiskQuota(config.identity().databaseId());
+        this.reserve = new DiskReserve(config.identity().databaseId(), env.clock());
         this.lock = new WriteLock(env.clock());
         this.watch = new TransactionWatch(lock, env.clock(), env.timers(), config.parameters());
         this.pipeline = new CommitPipeline(env.durable(), env.syncs(), publisher, failure -> {
@@ -129,13 +139,19 @@ public final class WritePath implements Writer {
     private void tryToRecover(Handoff handoff) {
         Outcome outcome;
         try {
+            beginWriting();
+            if (readOnly.admitsRemovals() && !reserve.hasRecovered()) {
+                return;
+            }
             Commit finished = store.resume();
-            outcome = finished == null
-                    ? new Outcome.NewState(store.written().acquire())
-                    : new Outcome.Committed(finished);
+            outcome = finished == null ? new Outcome.NewState(store.written().acquire()) : committed(finished);
         } catch (RuntimeException | Error e) {
-            readOnly.enter(e);
+            if (!isStopped) {
+                readOnly.enter(e);
+            }
             return;
+        } finally {
+            isWriting = false;
         }
         readOnly.leave();
         handoff.performed(() -> settle(outcome, this::onRecovered), false);
@@ -153,7 +169,7 @@ public final class WritePath implements Writer {
             isProbing = true;
             timers.after(PROBE_INTERVAL_MS, () -> {
                 isProbing = false;
-                submit(head -> Change.NOTHING, decided -> {}); // its rejection schedules the next probe
+                submit(head -> Change.NOTHING, decided -> scheduleProbe());
             });
         }
     }
@@ -177,19 +193,21 @@ public final class WritePath implements Writer {
 
     /** The quota applies to statements and units, and not to the database's own upkeep. */
     private Change admitted(Change change, Write write) {
-        if (change instanceof Change.Unit || !(write instanceof BackgroundWrite)) {
-            try {
+        try {
+            reserve.admit(change, readOnly);
+            if (change instanceof Change.Unit || !(write instanceof BackgroundWrite)) {
                 quota.admit(change, store.head());
-            } catch (IbidException e) {
-                store.head().onWriteRejected();
-                throw e;
             }
+            return change;
+        } catch (IbidException e) {
+            store.head().onWriteRejected();
+            throw e;
         }
-        return change;
     }
 
     private Outcome write(Change change) {
         try {
+            beginWriting();
             @Nullable Commit commit = store.write(change);
             lastCommit = store.head().commitId();
             if (change instanceof Change.Indexing
@@ -200,15 +218,36 @@ public final class WritePath implements Writer {
             }
             return commit == null
                     ? new Outcome.NoCommit(store.head().commitId(), !change.equals(Change.NOTHING))
-                    : new Outcome.Committed(commit);
+                    : committed(commit);
         } catch (RuntimeException | Error e) {
+            if (isStopped) {
+                return failed(closedDuringWrite(e));
+            }
             readOnly.enter(e);
             if (store.hasUnfinishedWrite() && change.makesCommit()) {
                 lastCommit = store.head().commitId() + 1;
             }
             return failed(
                     store.hasUnfinishedWrite() && ReadOnlyMode.mayRecoverFrom(e) ? ReadOnlyMode.unconfirmed(e) : e);
+        } finally {
+            isWriting = false;
         }
+    }
+
+    private void beginWriting() {
+        isWriting = true;
+        if (isStopped) {
+            throw new IbidException(ErrorCode.STORE_CLOSED, "The database was closed");
+        }
+    }
+
+    private static IbidException closedDuringWrite(Throwable cause) {
+        return new IbidException(ErrorCode.STORE_CLOSED, UNCONFIRMED_AT_CLOSE, cause);
+    }
+
+    private Outcome committed(Commit commit) {
+        writeListener.accept(commit);
+        return new Outcome.Committed(commit);
     }
 
     private static Outcome failed(Throwable cause) {
@@ -260,6 +299,16 @@ public final class WritePath implements Writer {
         recoveryListeners.add(listener);
     }
 
+    /** Sets the listener that the lock holder calls for each commit, before that waits for its fsync. */
+    void whenWritten(Consumer<Commit> listener) {
+        writeListener = listener;
+    }
+
+    /** Any thread. */
+    public DiskReserve reserve() {
+        return reserve;
+    }
+
     /** Any thread. */
     public DiskQuota quota() {
         return quota;
@@ -267,6 +316,7 @@ public final class WritePath implements Writer {
 
     @Override
     public void reserveSpace(long bytes) {
+        reserve.require(bytes);
         quota.reserve(bytes);
     }
 
@@ -279,13 +329,22 @@ public final class WritePath implements Writer {
         return watch;
     }
 
+    /** Any thread. Cancels the write in flight and all later ones. The store may be closed once {@link #isWriting} is false. */
+    public void stop() {
+        isStopped = true;
+        store.cancelWrites();
+    }
+
+    /** Any thread. */
+    public boolean isWriting() {
+        return isWriting;
+    }
+
     /** Fails the writes that still wait for the lock or for their fsync. The loop has ended. */
     void close() {
         IbidException closed = new IbidException(ErrorCode.STORE_CLOSED, "The database was closed");
         lock.close(write -> write.done(new Decided.Failed(closed)));
-        pipeline.close(new IbidException(
-                ErrorCode.STORE_CLOSED,
-                "The database was closed before a write was confirmed; it may or may not be stored"));
+        pipeline.close(new IbidException(ErrorCode.STORE_CLOSED, UNCONFIRMED_AT_CLOSE));
     }
 
     /** A write for which no thread waits: when the lock is granted, a worker performs it. */

@@ -58,6 +58,7 @@ public final class Store implements AutoCloseable {
     private @Nullable Supplier<@Nullable Commit> unfinished;
 
     private boolean isSettled;
+    private volatile boolean areWritesCancelled;
     private boolean closed;
 
     private Store(
@@ -174,7 +175,7 @@ public final class Store implements AutoCloseable {
         }
         Image before = head.newest().image();
         long commitId = before.head().commit() + (change.makesCommit() ? 1 : 0);
-        ChangeWrite output = new ChangeWrite(storage, commitId, batchMemory);
+        ChangeWrite output = new ChangeWrite(storage, commitId, batchMemory, () -> areWritesCancelled);
         Applied applied = apply(change, before, commitId, output);
         if (!output.hasParts()) {
             Recent recent = output.isOneBatch() ? before.recent().after(applied.batch()) : Recent.NONE;
@@ -186,6 +187,11 @@ public final class Store implements AutoCloseable {
             return advance(change, commitId, applied, Recent.NONE);
         };
         return unfinished.get();
+    }
+
+    /** Any thread. Every write that has not reached its commit point fails with {@code store/closed} from now on. */
+    public void cancelWrites() {
+        areWritesCancelled = true;
     }
 
     /** Whether the last {@link #write} has failed after its change was decided, so that {@link #resume} will finish it. */

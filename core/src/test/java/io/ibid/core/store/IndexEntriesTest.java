@@ -51,7 +51,8 @@ class IndexEntriesTest {
                 new ChangeWrite(
                         store.storage,
                         image.head().commit() + 1,
-                        new WriteMemory(MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.WRITES), Long.MAX_VALUE)));
+                        new WriteMemory(MemoryAccounts.ofHeap(Long.MAX_VALUE).of(MemoryUse.WRITES), Long.MAX_VALUE),
+                        () -> false));
         return applied.batch().operations().stream()
                 .filter(operation -> operation.key()[0] == Keys.INDEX_ENTRIES)
                 .toList();

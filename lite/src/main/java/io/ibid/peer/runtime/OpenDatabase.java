@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime;
 
 import static io.ibid.peer.threshold.SdkThreshold.CLOSE_DRAIN_MS;
+import static io.ibid.peer.threshold.SdkThreshold.CLOSE_WORKERS_MS;
 
 import io.ibid.core.auth.Revocation;
 import io.ibid.core.database.Database;
@@ -18,6 +19,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.mdns.MdnsDiscovery;
+import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.backup.BackupSource;
@@ -60,6 +62,8 @@ import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -138,6 +142,9 @@ public final class OpenDatabase implements AutoCloseable {
         }
         if (options.server()) {
             loadStoredSettings();
+        } else {
+            database.writer().reserve().watch(() -> FreeSpace.of(directory.path()), directory.durable()::sizeBytes);
+            threads.timers().followPowerProfile(() -> parameters().isInBackground());
         }
         DeviceLogs logs = new DeviceLogs(this, options.server());
         this.sync = new SyncControl(
@@ -482,9 +489,19 @@ public final class OpenDatabase implements AutoCloseable {
             backups.close();
             attachments.close();
             stopThreads();
+            stopWriter();
             database.close();
             commits.close();
             directory.close();
+        }
+    }
+
+    /** A long write may have outlasted the drain, and must leave the store before that is closed and its folder unlocked. */
+    private void stopWriter() {
+        database.writer().stop();
+        long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_WORKERS_MS.value());
+        while (database.writer().isWriting() && System.nanoTime() - deadlineNs < 0) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
     }
 

@@ -1,11 +1,14 @@
 package io.ibid.core.store.change;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.BitSet;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,7 @@ public final class ChangeWrite implements AutoCloseable {
     private final Storage storage;
     private final WriteMemory memory;
     private final Parts parts;
+    private final BooleanSupplier isCancelled;
 
     /** By the first byte of their keys. */
     private final BitSet tablesInParts = new BitSet(0);
@@ -34,8 +38,10 @@ public final class ChangeWrite implements AutoCloseable {
     /**
      * @param commit the commit that the change makes
      * @param memory bounds each batch
+     * @param isCancelled ends the write if it turns true before the commit point
      */
-    public ChangeWrite(Storage storage, long commit, WriteMemory memory) {
+    public ChangeWrite(Storage storage, long commit, WriteMemory memory, BooleanSupplier isCancelled) {
+        this.isCancelled = isCancelled;
         this.storage = storage;
         this.memory = memory;
         this.parts = new Parts(storage, commit, memory);
@@ -48,6 +54,7 @@ public final class ChangeWrite implements AutoCloseable {
 
     /** Moves the operations of a full batch to the disk, where no reader sees them yet. */
     void flushIfFull(Batch batch) {
+        checkNotCancelled();
         StoreThreshold threshold = hasOverflowed ? StoreThreshold.PART_BATCH_BYTES : StoreThreshold.WHOLE_COMMIT_BYTES;
         if (!threshold.isExceededBy(batch.weight()) && memory.holds(batch.weight())) {
             return;
@@ -65,6 +72,7 @@ public final class ChangeWrite implements AutoCloseable {
 
     /** Writes the last batch, and with it the commit point. Has no effect if it throws. */
     public void commit(Batch last) {
+        checkNotCancelled();
         if (!hasOverflowed) {
             bulk = storage.startBulkWrite(last.bytes());
         }
@@ -81,6 +89,13 @@ public final class ChangeWrite implements AutoCloseable {
             storage.write(last);
         } else {
             storage.write(last);
+        }
+    }
+
+    private void checkNotCancelled() {
+        if (isCancelled.getAsBoolean()) {
+            throw new IbidException(
+                    ErrorCode.STORE_CLOSED, "The database was closed during a write, which has had no effect");
         }
     }
 

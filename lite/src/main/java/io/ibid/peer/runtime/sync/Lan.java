@@ -16,7 +16,7 @@ import io.ibid.peer.discovery.Membership;
 import io.ibid.peer.discovery.Neighbour;
 import io.ibid.peer.discovery.NeighbourFile;
 import io.ibid.peer.discovery.NeighbourTable;
-import io.ibid.peer.platform.Platform;
+import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.stream.PeerAddress;
@@ -193,7 +193,8 @@ final class Lan {
 
     private void startReconciler() {
         if (reconciler == null) {
-            reconciler = Platform.current().newIoThread("ibid-lan", this::reconcileRepeatedly);
+            // A virtual thread would wake a timer thread and two carriers for each round.
+            reconciler = Threads.daemon("ibid-lan", this::reconcileRepeatedly);
             reconciler.start();
         }
     }

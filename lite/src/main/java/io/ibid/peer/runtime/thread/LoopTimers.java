@@ -7,18 +7,26 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timers that fire on the loop of one database. All databases of the process share the thread that waits, since it only posts. Any
- * thread.
+ * Timers that fire on the loop of one database. All databases of the process share the thread that waits, since it only posts, or runs a short task.
+ * Any thread.
  */
 public final class LoopTimers implements Timers, AutoCloseable {
     private static final ScheduledThreadPoolExecutor WAITING = waiting();
 
+    /** In the background, a timer of at least this length ends on a multiple of {@link #SLOT_MS}. */
+    private static final long LONG_TIMER_MS = 60_000;
+
+    /** Divides the background tick, so that the two often coincide. */
+    private static final long SLOT_MS = 25_000;
+
     private final Loop loop;
     private final Set<Pending> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
+    private volatile BooleanSupplier isInBackground = () -> false;
 
     public LoopTimers(Loop loop) {
         this.loop = loop;
@@ -30,6 +38,39 @@ public final class LoopTimers implements Timers, AutoCloseable {
         return executor;
     }
 
+    /** In the background profile, long timers are coalesced, and the waiting thread borrows the loop instead of waking its thread. */
+    public void followPowerProfile(BooleanSupplier isInBackground) {
+        this.isInBackground = isInBackground;
+    }
+
+    /** The delay to the next multiple of {@link #SLOT_MS} for a long timer, and otherwise 0. */
+    static long slackMs(long delayMs, long nowMs) {
+        return delayMs < LONG_TIMER_MS ? 0 : Math.floorMod(-nowMs, SLOT_MS);
+    }
+
+    /** The profile counts as it is at the timer's end, because most timers of an idle device were set in the foreground. */
+    private void onDue(Pending pending, long delayMs) {
+        if (!isInBackground.getAsBoolean()) {
+            open.remove(pending);
+            loop.execute(pending);
+            return;
+        }
+        long slackMs = slackMs(delayMs, TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        if (slackMs > 0) {
+            schedule(pending, slackMs);
+        } else {
+            open.remove(pending);
+            loop.runSoonWhileOpen(pending);
+        }
+    }
+
+    private void schedule(Pending pending, long delayMs) {
+        pending.scheduled = WAITING.schedule(() -> onDue(pending, delayMs), delayMs, TimeUnit.MILLISECONDS);
+        if (closed) { // by now, and whoever closed may not have seen this one
+            pending.forget();
+        }
+    }
+
     @Override
     public Timer after(long delayMs, Runnable task) {
         Pending pending = new Pending(task);
@@ -37,16 +78,7 @@ public final class LoopTimers implements Timers, AutoCloseable {
             loop.execute(pending);
         } else {
             open.add(pending);
-            pending.scheduled = WAITING.schedule(
-                    () -> {
-                        open.remove(pending);
-                        loop.execute(pending);
-                    },
-                    delayMs,
-                    TimeUnit.MILLISECONDS);
-            if (closed) { // by now, and whoever closed may not have seen this one
-                pending.forget();
-            }
+            schedule(pending, delayMs);
         }
         return pending;
     }

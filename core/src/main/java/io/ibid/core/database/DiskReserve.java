@@ -1,0 +1,115 @@
+package io.ibid.core.database;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.change.Change;
+import java.util.function.LongSupplier;
+
+/**
+ * Keeps the end of the disk for removals. An eviction takes space before it frees any, so a database that had filled its disk could not be
+ * emptied. Once the reserve is reached, the database is read-only but for removals. Thread-safe; {@link #admit} is for the lock holder.
+ */
+public final class DiskReserve {
+    /** The reserve is half of the store's size, up to this. */
+    private static final long BYTES_MAX = 32 << 20;
+
+    /** Writes resume with this much beyond the reserve. */
+    private static final long RESUME_BYTES = 128 << 10;
+
+    /** With this much free space, writes are not checked for {@link #UNCHECKED_MS}. */
+    private static final long PLENTY_BYTES = 1 << 30;
+
+    private static final long UNCHECKED_MS = 1_000;
+
+    /** The rejection of a write that would take a part of the reserve. */
+    static final class Reached extends IbidException {
+        private static final long serialVersionUID = 1L;
+
+        Reached(String databaseId) {
+            super(
+                    ErrorCode.STORE_BACKEND,
+                    "The database " + databaseId + " is read-only, because the disk is full;"
+                            + " free some space, or EVICT or DELETE documents");
+        }
+    }
+
+    private record Disk(LongSupplier freeBytes, LongSupplier storeBytes) {}
+
+    private final String databaseId;
+    private final Clock clock;
+    private volatile Disk disk = new Disk(() -> Long.MAX_VALUE, () -> 0);
+    private long nextCheckMs = Long.MIN_VALUE;
+
+    DiskReserve(String databaseId, Clock clock) {
+        this.databaseId = databaseId;
+        this.clock = clock;
+    }
+
+    /** Without this call there is no reserve. */
+    public void watch(LongSupplier freeBytes, LongSupplier storeBytes) {
+        disk = new Disk(freeBytes, storeBytes);
+    }
+
+    private boolean fits(long bytes, long freeBytes) {
+        long leftBytes = freeBytes - bytes;
+        return leftBytes >= BYTES_MAX || leftBytes >= disk.storeBytes.getAsLong() / 2;
+    }
+
+    boolean hasRecovered() {
+        return fits(RESUME_BYTES, disk.freeBytes.getAsLong());
+    }
+
+    /** Throws unless so many bytes fit beside the reserve. */
+    void require(long bytes) {
+        if (bytes > 0 && !fits(bytes, disk.freeBytes.getAsLong())) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    "cannot add " + bytes + " bytes to the database " + databaseId + ": the disk is full");
+        }
+    }
+
+    /** Throws, and makes the database read-only, if the change may not be written. */
+    void admit(Change change, ReadOnlyMode readOnly) {
+        long nowMs = clock.monotonicMs();
+        if (nowMs < nextCheckMs) {
+            return;
+        }
+        long freeBytes = disk.freeBytes.getAsLong();
+        if (freeBytes >= PLENTY_BYTES) {
+            nextCheckMs = nowMs + UNCHECKED_MS;
+            return;
+        }
+        long bytes = addedBytes(change);
+        if (bytes > 0 && (readOnly.admitsRemovals() || !fits(bytes, freeBytes))) {
+            Reached reached = new Reached(databaseId);
+            readOnly.enterReserve(reached);
+            throw reached;
+        }
+    }
+
+    /** An estimate, which is 0 only for a change that just removes. */
+    private static long addedBytes(Change change) {
+        return switch (change) {
+            case Change.Local local -> writtenBytes(local);
+            case Change.Unit unit -> 1 + unit.unit().stagedBytes();
+            case Change.Indexing indexing -> 1;
+            default ->
+                change.sidePuts().stream()
+                        .mapToLong(put -> put.value() == null ? 0 : put.value().length)
+                        .sum();
+        };
+    }
+
+    private static long writtenBytes(Change.Local transaction) {
+        long bytes = 0;
+        for (Change.DocumentChange document : transaction.documents()) {
+            if (document instanceof Change.Write write
+                    && write.edited() != null
+                    && !write.edited().encoded().isTombstone()) {
+                bytes += write.edited().record().sizeBytes();
+            }
+        }
+        return bytes;
+    }
+}
