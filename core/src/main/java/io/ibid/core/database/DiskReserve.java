@@ -70,7 +70,7 @@ public final class DiskReserve {
     }
 
     /** Throws, and makes the database read-only, if the change may not be written. */
-    void admit(Change change, ReadOnlyMode readOnly) {
+    void admit(Change change, boolean isStatement, ReadOnlyMode readOnly) {
         long nowMs = clock.monotonicMs();
         if (nowMs < nextCheckMs) {
             return;
@@ -80,7 +80,7 @@ public final class DiskReserve {
             nextCheckMs = nowMs + UNCHECKED_MS;
             return;
         }
-        long bytes = addedBytes(change);
+        long bytes = addedBytes(change, isStatement);
         if (bytes > 0 && (readOnly.admitsRemovals() || !fits(bytes, freeBytes))) {
             Reached reached = new Reached(databaseId);
             readOnly.enterReserve(reached);
@@ -89,9 +89,9 @@ public final class DiskReserve {
     }
 
     /** An estimate, which is 0 only for a change that just removes. */
-    private static long addedBytes(Change change) {
+    private static long addedBytes(Change change, boolean isStatement) {
         return switch (change) {
-            case Change.Local local -> writtenBytes(local);
+            case Change.Local local -> writtenBytes(local, isStatement);
             case Change.Unit unit -> 1 + unit.unit().stagedBytes();
             case Change.Indexing indexing -> 1;
             default ->
@@ -101,13 +101,16 @@ public final class DiskReserve {
         };
     }
 
-    private static long writtenBytes(Change.Local transaction) {
+    /** A login that hides undelivered work copies it and frees nothing. An {@code EVICT} passes even if it retains some copies. */
+    private static long writtenBytes(Change.Local transaction, boolean isStatement) {
         long bytes = 0;
         for (Change.DocumentChange document : transaction.documents()) {
             if (document instanceof Change.Write write
                     && write.edited() != null
                     && !write.edited().encoded().isTombstone()) {
                 bytes += write.edited().record().sizeBytes();
+            } else if (!isStatement && document instanceof Change.Evict evict && evict.retained() != null) {
+                bytes += evict.retained().record().sizeBytes();
             }
         }
         return bytes;

@@ -193,9 +193,10 @@ public final class WritePath implements Writer {
 
     /** The quota applies to statements and units, and not to the database's own upkeep. */
     private Change admitted(Change change, Write write) {
+        boolean isStatement = !(write instanceof BackgroundWrite);
         try {
-            reserve.admit(change, readOnly);
-            if (change instanceof Change.Unit || !(write instanceof BackgroundWrite)) {
+            reserve.admit(change, isStatement, readOnly);
+            if (change instanceof Change.Unit || isStatement) {
                 quota.admit(change, store.head());
             }
             return change;
