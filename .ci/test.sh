@@ -43,10 +43,12 @@ scaled_sources() {
 # Modules that only compute run at a lower priority. They fill the time in which the others wait, and delay no timer.
 computing='^(core|simulation)/'
 
+# The steps "libraries" and "programs" take about the same time.
 run_suite() {
+  local libraries='^(peer|server|cluster)/'
   start_tests computing default-test 10 < <(test_sources | grep -E "$computing")
-  start_tests acceptance default-test 0 < <(test_sources | grep '^acceptance/')
-  start_tests others default-test 0 < <(test_sources | grep -v -E "$computing|^acceptance/")
+  start_tests libraries default-test 0 < <(test_sources | grep -E "$libraries")
+  start_tests programs default-test 0 < <(test_sources | grep -v -E "$computing|$libraries")
   await_mavens computing
   start_tests alone alone 0 < <(test_sources | grep '^acceptance/')
   await_mavens
@@ -250,7 +252,8 @@ run_tests() {
   trap 'stop_mavens; clear_line; drop_lock; exit 130' INT TERM HUP
   rm -rf "$work" "$root"/*/"$reports" "$root"/examples/*/"$reports"
   mkdir "$work" && : >"$log" || fail "cannot write to $home"
-  start_maven build 0 -T2 -DskipTests verify
+  # With the JVM's defaults, the compilers keep growing the heap and refilling the code cache.
+  MAVEN_OPTS="-XX:InitialRAMPercentage=12 -XX:ReservedCodeCacheSize=512m -XX:MetaspaceSize=512m ${MAVEN_OPTS:-}" start_maven build 0 -T2 -DskipTests verify
   await_mavens
   if [ -z "$broken" ]; then
     if [ -n "$part" ]; then run_part "$part"; elif [ -n "$quick" ]; then run_quick; else run_suite; fi

@@ -67,10 +67,10 @@ class CausalGapsTest extends SessionFixture {
 
     /** With all that goes wrong in runs, but for clocks. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void worlds_in_which_order_is_kept_everywhere_count_none() {
         int judged = 0;
-        int runs = Boolean.getBoolean("ibid.long") ? 300 : 30;
+        int runs = 300;
         for (long seed = 0; seed < runs; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
             int peers = random.nextInt(3, 8);

@@ -131,7 +131,7 @@ class ForgettingTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_tombstone_that_a_scope_keeps_from_the_server_is_kept_although_the_server_has_acknowledged_later_commits() {
         connect();
         set(

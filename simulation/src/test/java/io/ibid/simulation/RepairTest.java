@@ -109,7 +109,7 @@ class RepairTest extends SessionFixture {
 
     /** Those that the device has evicted cannot be sent, and hold up nothing. */
     @Test
-    @Tag("slow")
+    @Tag("long")
     void any_number_of_stale_copies_is_repaired_after_a_restart() {
         List<String> ids = ids(12_000);
         SimulatedPeer friend = friendWithStaleCopies(ids);

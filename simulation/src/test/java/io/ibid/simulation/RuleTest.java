@@ -41,6 +41,7 @@ class RuleTest {
     /** The same run with the rule must keep every promise: else it would be the run that is wrong, and not what is missing in it. */
     @ParameterizedTest
     @MethodSource("rules")
+    @Tag("long")
     void a_missing_rule_is_found_within_a_hundred_seeds_and_only_because_it_is_missing(Rule rule) {
         SimulationRun.Report wrong = firstWrong(rule);
         assertThat(SimulationRun.run(Bias.plan(wrong.seed(), 0, rule.ablation(), Ablation.NONE))

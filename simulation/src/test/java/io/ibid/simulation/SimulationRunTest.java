@@ -39,8 +39,8 @@ class SimulationRunTest {
 
     @Test
     @Tag("slow")
-    void sixty_runs_keep_every_promise_and_a_seed_is_one_run() {
-        List<SimulationRun.Report> reports = run(0, 59);
+    void twenty_runs_keep_every_promise_and_a_seed_is_one_run() {
+        List<SimulationRun.Report> reports = run(0, 19);
         assertThat(reports).extracting(SimulationRun.Report::traceHash).doesNotHaveDuplicates();
         assertThat(run(0, 9)).isEqualTo(reports.subList(0, 10));
     }
@@ -49,7 +49,7 @@ class SimulationRunTest {
     @Test
     @Tag("slow")
     void runs_with_tiny_thresholds_and_restored_folders_keep_every_promise() {
-        run(0, 29, RunOptions.USUAL.tiny());
+        run(0, 9, RunOptions.USUAL.tiny());
     }
 
     /** {@link RuleTest} runs the first forty. */
@@ -62,7 +62,8 @@ class SimulationRunTest {
     @Test
     @Tag("long")
     void thousands_of_runs_keep_every_promise() {
-        run(60, Long.getLong("ibid.seeds", 5_200));
+        run(20, Long.getLong("ibid.seeds", 5_200));
+        run(10, 29, RunOptions.USUAL.tiny());
         run(0, 5_000, RunOptions.STORMY);
     }
 

@@ -72,6 +72,7 @@ final class ShopsTest {
     }
 
     @Test
+    @Tag("long")
     void each_shop_gets_only_its_own_orders() throws Exception {
         startWebhookAndServer();
         TlsTap south = opened(new TlsTap(serverPort, ca));

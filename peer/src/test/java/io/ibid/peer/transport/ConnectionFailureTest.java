@@ -125,7 +125,7 @@ class ConnectionFailureTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_login_that_the_application_ignores_is_reported_with_the_reason_of_the_server() throws Exception {
         String refusal = MockServer.response("401 No", "{\"error\":{\"description\":\"the token has expired\"}}");
         try (MockServer server = new MockServer(path -> refusal)) {

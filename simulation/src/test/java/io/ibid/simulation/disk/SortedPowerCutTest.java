@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Runs {@link CrashRun}, and shows that it notices a missing fsync and steps in the wrong order. */
 @Tag("slow")
 class SortedPowerCutTest {
-    private static final int CUTS = Integer.getInteger("ibid.cuts", Boolean.getBoolean("ibid.long") ? 100_000 : 6_000);
+    private static final int CUTS = Integer.getInteger("ibid.cuts", Boolean.getBoolean("ibid.long") ? 100_000 : 2_000);
 
     private final ThresholdCoverage coverage = new ThresholdCoverage();
 

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random histories of three to five replicas. After every step each replica must show what the oracle says, and whoever has equal
- * vectors must have equal states; at the end everybody agrees. {@code -Dibid.long=true} runs ten times as many.
+ * vectors must have equal states; at the end everybody agrees. {@code -Dibid.long=true} runs thirty times as many.
  */
 @Tag("slow")
 class RandomHistoryTest {
@@ -20,7 +20,7 @@ class RandomHistoryTest {
         int reads = 0;
         int anomalies = 0;
         int refusals = 0;
-        int histories = 3_000 * SCALE;
+        int histories = SCALE > 1 ? 30_000 : 1_000;
         long start = System.nanoTime();
         for (int seed = 0; seed < histories; seed++) {
             History history = Histories.run(seed, Ablation.NONE);
