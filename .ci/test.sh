@@ -10,15 +10,19 @@ storms      /FreshStormsTest                  5,000 simulated storms from a rand
 seeds       /SimulationRunTest                10,000 simulation runs with fixed seeds
 fuzz        JazzerTest                        Jazzer on the parsers that face the network, 30 s each
 simulation  ^simulation/                      meshes of 1,000 peers, failovers and scenarios in the simulator
-queries     ^core/.*/(query|live)/            generated statements and observers against their oracles
+oracles     /(Mutation)?OracleTest            generated SELECTs and mutations against their oracles
+queries     ^core/.*/(query|live)/            generated joins, observers and hostile statements
 core        ^core/                            damaged stored formats, and models of the store
 peer        ^peer/                            the SDK with small heaps, kills and meshes of 50
 bench       ^bench/|BenchmarksTest            the benchmarks at small sizes
 cluster     ^cluster/|/failover/|ObjectStore  Kafka, S3 and failovers of real servers
 links       Links?Test|Trickling|/LanTest     slow and breaking links, and meshes in network namespaces
-processes   ^acceptance/.*/processes/         kills, large changes and a day of two shops
+shop        /ShopDayTest                      a day of two shops on real processes
+kills       KillTest|FaultsTest               kills and other faults of real processes
+processes   ^acceptance/.*/processes/         large changes, full disks and damaged folders
 console     ^acceptance/.*/console/           the console in a browser, also with a million documents
-rest        .                                 the server, Keycloak, commands, examples and archives'
+archives    ^distribution/                    the archives and the libraries of a fresh clone
+rest        .                                 the server, Keycloak, commands and examples'
 
 # Reads paths, and prints those of the part $1.
 in_part() {
