@@ -360,14 +360,17 @@ public final class WritePath implements Writer {
         @Override
         public void granted() {
             // The loop settles all of the worker's writes in one task, when the worker has finished.
+            // The lock must not wait for that task: with n sessions, n writes would each wait behind n tasks.
             List<Runnable> settles = new ArrayList<>();
-            path.offload.run(() -> path.serve(this, (settle, isOnly) -> settles.add(settle)), failure -> {
-                settles.forEach(Runnable::run);
-                if (settles.isEmpty() && failure != null) {
-                    done(new Decided.Failed(failure));
-                }
-                path.release();
-            });
+            path.offload.run(
+                    () -> path.serve(this, (settle, isOnly) -> settles.add(settle)),
+                    failure -> {
+                        settles.forEach(Runnable::run);
+                        if (settles.isEmpty() && failure != null) {
+                            done(new Decided.Failed(failure));
+                        }
+                    },
+                    path::release);
         }
 
         @Override

@@ -11,4 +11,16 @@ public interface Offload {
      * what {@code work} threw.
      */
     void run(Runnable work, Consumer<@Nullable Throwable> done);
+
+    /**
+     * As {@link #run(Runnable, Consumer)}, for work that holds a lock.
+     *
+     * @param release runs on any thread, as soon as no task that is posted to the loop can overtake {@code done}
+     */
+    default void run(Runnable work, Consumer<@Nullable Throwable> done, Runnable release) {
+        run(work, failure -> {
+            done.accept(failure);
+            release.run();
+        });
+    }
 }

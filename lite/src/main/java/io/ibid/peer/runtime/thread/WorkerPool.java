@@ -39,6 +39,11 @@ public final class WorkerPool implements Offload, AutoCloseable {
 
     @Override
     public void run(Runnable work, Consumer<@Nullable Throwable> done) {
+        run(work, done, () -> {});
+    }
+
+    @Override
+    public void run(Runnable work, Consumer<@Nullable Throwable> done, Runnable release) {
         try {
             threads.execute(() -> {
                 Throwable failure = null;
@@ -49,12 +54,15 @@ public final class WorkerPool implements Offload, AutoCloseable {
                 }
                 Throwable outcome = failure;
                 syncs.settleAndLead(() -> done.accept(outcome));
+                release.run();
                 syncs.help();
             });
         } catch (RejectedExecutionException closing) {
             // A task of the loop that was queued before the close asks for work behind it.
-            loop.execute(() ->
-                    done.accept(new IbidException(ErrorCode.STORE_CLOSED, "The database is being closed", closing)));
+            loop.execute(() -> {
+                done.accept(new IbidException(ErrorCode.STORE_CLOSED, "The database is being closed", closing));
+                release.run();
+            });
         }
     }
 

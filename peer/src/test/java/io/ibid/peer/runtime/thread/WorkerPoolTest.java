@@ -12,6 +12,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class WorkerPoolTest {
+    private static final int HOLDERS = 300;
+
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private final Loop loop = new Loop("the-loop", failures::add);
     private final FsyncExecutor syncs = new FsyncExecutor("the-sync", loop);
@@ -43,6 +45,27 @@ class WorkerPoolTest {
         });
         assertThat(done.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
         assertThat(threads).containsExactlyElementsOf(List.of("worker-0", "worker-0", "worker-0", "worker-0"));
+    }
+
+    @Test
+    void a_lock_passes_from_work_to_work_while_the_loop_is_busy_and_the_outcomes_keep_their_order() {
+        Queue<Integer> outcomes = new ConcurrentLinkedQueue<>();
+
+        loop.runSoon(() -> {
+            passLock(0, outcomes);
+            Wait.until("the last holder of the lock", () -> done.getCount() == 0);
+        });
+
+        Wait.until("all outcomes", () -> outcomes.size() == HOLDERS);
+        assertThat(List.copyOf(outcomes)).isSorted();
+    }
+
+    private void passLock(int holder, Queue<Integer> outcomes) {
+        if (holder == HOLDERS) {
+            done.countDown();
+        } else {
+            workers.run(() -> {}, failure -> outcomes.add(holder), () -> passLock(holder + 1, outcomes));
+        }
     }
 
     @Test
