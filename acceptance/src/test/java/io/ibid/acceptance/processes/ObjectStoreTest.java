@@ -174,6 +174,12 @@ class ObjectStoreTest {
             assertThat(first.log()).contains("Restart every server with --object-store");
             assertThat(team.command(first, "status")).contains("Restart every server with --object-store");
             assertThat(team.command(device, "status")).contains("Restart its servers with --object-store");
+            for (Child member : List.of(first, device)) {
+                String url = member.http().uri("/").toString();
+                assertThat(Child.run(folder, "doctor", "--url", url, "--api-key", Child.API_KEY)
+                                .out())
+                        .contains("--object-store");
+            }
             first.terminate(Wait.LIMIT);
             device.kill();
 

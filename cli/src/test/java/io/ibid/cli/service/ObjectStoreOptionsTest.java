@@ -1,16 +1,29 @@
 package io.ibid.cli.service;
 
+import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import com.sun.net.httpserver.HttpServer;
 import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.cluster.objects.store.ObjectStore;
+import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 class ObjectStoreOptionsTest {
@@ -45,6 +58,62 @@ class ObjectStoreOptionsTest {
                 .isEqualTo("s3://data/ at http://127.0.0.1:9000");
         assertThatThrownBy(() -> settings(AWS, "--object-store", "s3://data", "--s3-access-key", "other"))
                 .hasMessageContaining("needs both --s3-access-key and --s3-secret-key");
+    }
+
+    @Test
+    @Tag("slow")
+    void aSessionTokenIsSentAndWarnsThatItIsNeverRenewed() throws IOException {
+        Put put = putWithSessionTokenVariable("--object-store=s3://data");
+
+        assertThat(put.tokens()).containsExactly("the-token");
+        assertThat(put.warnings())
+                .singleElement()
+                .asString()
+                .contains("AWS_SESSION_TOKEN", "--s3-credentials-file", "--s3-role")
+                .doesNotContain("the-token");
+    }
+
+    @Test
+    @Tag("slow")
+    void keyOptionsLeaveTheSessionTokenOut() throws IOException {
+        Put put = putWithSessionTokenVariable("--object-store=s3://data", "--s3-access-key=a", "--s3-secret-key=b");
+
+        assertThat(put.tokens()).isEmpty();
+        assertThat(put.warnings()).isEmpty();
+    }
+
+    /** @param tokens the session tokens that the mock of S3 has received */
+    private record Put(List<String> tokens, List<String> warnings) {}
+
+    private static Put putWithSessionTokenVariable(String... arguments) throws IOException {
+        List<String> tokens = new CopyOnWriteArrayList<>();
+        HttpServer s3 = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        s3.createContext("/", exchange -> {
+            tokens.addAll(exchange.getRequestHeaders().getOrDefault("X-amz-security-token", List.of()));
+            exchange.sendResponseHeaders(200, -1);
+            exchange.close();
+        });
+        s3.start();
+        Map<String, String> environment = new HashMap<>(AWS);
+        environment.put("AWS_SESSION_TOKEN", "the-token");
+        environment.put(
+                "AWS_ENDPOINT_URL", "http://127.0.0.1:" + s3.getAddress().getPort());
+
+        Logger logger = (Logger) LoggerFactory.getLogger(ObjectStoreOptions.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.WARN);
+        try (ObjectStore store = settings(environment, arguments).opener().get()) {
+            store.put("object", new byte[1]);
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(log);
+            s3.stop(0);
+        }
+        return new Put(
+                tokens,
+                log.list.stream().map(ILoggingEvent::getFormattedMessage).toList());
     }
 
     @ParameterizedTest
