@@ -3,6 +3,7 @@ package io.ibid.server;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BUDGET_BYTES;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BUDGET_WAIT_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BYTES;
+import static io.ibid.server.threshold.ServerThreshold.HTTP_CLIENT_WATCH_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_QUEUED_STATEMENTS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_READ_TIMEOUT_MS;
@@ -230,7 +231,10 @@ final class ServerThresholdTest {
                 .with(HTTP_QUEUED_STATEMENTS, 1)
                 .with(HTTP_SHUTDOWN_DRAIN_MS, 10);
         try (TestServer server = new TestServer(
-                directory, tuning.with(HTTP_REQUEST_TIMEOUT_MS, 500).with(HTTP_SHUTDOWN_CANCEL_MS, 10))) {
+                directory,
+                tuning.with(HTTP_REQUEST_TIMEOUT_MS, 500)
+                        .with(HTTP_CLIENT_WATCH_MS, 400)
+                        .with(HTTP_SHUTDOWN_CANCEL_MS, 10))) {
             CompletableFuture<HttpResponse<String>> held = start(server, "HOLD");
             server.database.begun.await();
             List<CompletableFuture<HttpResponse<String>>> late = IntStream.range(0, 4)

@@ -1,6 +1,5 @@
 package io.ibid.server.api;
 
-import static io.ibid.server.threshold.ServerThreshold.HTTP_CLIENT_WATCH_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_SHUTDOWN_CANCEL_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_SHUTDOWN_DRAIN_MS;
 
@@ -32,8 +31,6 @@ import org.jspecify.annotations.Nullable;
  * made as needed and end after a minute without work.
  */
 public final class StatementPool implements AutoCloseable {
-    private static final long WATCH_EVERY_MS = 100;
-
     /** In a thread of the pool whose task is ending: the task that it runs next, which spares waking another thread. */
     private static final ThreadLocal<@Nullable Queue<Task>> NEXT = new ThreadLocal<>();
 
@@ -98,19 +95,17 @@ public final class StatementPool implements AutoCloseable {
 
     private static Answer await(Task task, Exchange exchange, Deadline deadline) throws InterruptedException {
         ClientWatch client = exchange.client();
-        long waitMs = HTTP_CLIENT_WATCH_MS.startTimer();
+        long sinceNs = System.nanoTime();
         while (true) {
             try {
-                Answer answer = task.answer.get(waitMs, TimeUnit.MILLISECONDS);
+                Answer answer = task.answer.get(ClientWatch.CHECK_EVERY_MS, TimeUnit.MILLISECONDS);
                 if (task.isAbandoned) {
                     answer.close();
                     throw new ClientGoneException();
                 }
                 return answer;
             } catch (TimeoutException e) {
-                HTTP_CLIENT_WATCH_MS.expired();
-                waitMs = WATCH_EVERY_MS;
-                client.begin();
+                client.beginIfSlow(sinceNs);
                 if (client.isGone()) {
                     task.isAbandoned = true;
                 }

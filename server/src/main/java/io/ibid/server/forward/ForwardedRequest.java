@@ -2,7 +2,6 @@ package io.ibid.server.forward;
 
 import static io.ibid.server.threshold.ForwardingThreshold.FORWARDED_BUFFER_BYTES;
 import static io.ibid.server.threshold.ForwardingThreshold.LEADER_WAIT_MS;
-import static io.ibid.server.threshold.ServerThreshold.HTTP_CLIENT_WATCH_MS;
 
 import io.helidon.http.Header;
 import io.helidon.http.HeaderNames;
@@ -12,6 +11,7 @@ import io.helidon.webserver.CloseConnectionException;
 import io.helidon.webserver.http.ServerRequest;
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.server.http.ClientGoneException;
+import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Limit;
 import io.ibid.server.http.Limits;
@@ -80,7 +80,7 @@ final class ForwardedRequest {
         byte[] buffered = RequestBody.buffered(exchange.request());
         try (MemberConnections.Lease lease = connections.lease(leader, exchange.databaseId())) {
             MemberConnection connection = lease.connection();
-            connection.whileSilent(HTTP_CLIENT_WATCH_MS.intValue(), () -> onSilence(connection));
+            connection.whileSilent(ClientWatch.CHECK_EVERY_MS, () -> onSilence(connection));
             MemberResponse response = buffered != null ? sendWhole(connection, buffered) : stream(connection);
             if (response.status() == ForwardedHeaders.MISDIRECTED) {
                 phase = Phase.UNSENT;
@@ -121,7 +121,7 @@ final class ForwardedRequest {
     /** A client that leaves closes the connection to the leader, which then cancels the statement. */
     private void onSilence(MemberConnection connection) {
         if (phase == Phase.SENT) {
-            exchange.client().begin();
+            exchange.client().beginIfSlow(sentAtNs);
             // The leader ends a statement in time, unless the network between the two servers has failed.
             long limitMs = exchange.limits().timeoutMs().value() + 4 * LEADER_WAIT_MS.value();
             if (kind == RouteKind.STATEMENT && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sentAtNs) > limitMs) {

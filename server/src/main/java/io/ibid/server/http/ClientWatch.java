@@ -2,6 +2,8 @@ package io.ibid.server.http;
 
 import io.helidon.common.buffers.DataReader;
 import io.helidon.webserver.ConnectionContext;
+import io.ibid.server.threshold.ServerThreshold;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * connection listener does, and it is called in the connection's own thread before each request.
  */
 public final class ClientWatch {
+    /** How often a waiting request checks its client, its credential and its deadline. */
+    public static final int CHECK_EVERY_MS = 200;
+
     private static final ThreadLocal<@Nullable ConnectionContext> CONNECTIONS = new ThreadLocal<>();
 
     private final @Nullable ConnectionContext connection;
@@ -31,6 +36,14 @@ public final class ClientWatch {
     /** A watch over the connection that the calling thread serves; it does not begin by itself. */
     public static ClientWatch current() {
         return new ClientWatch(CONNECTIONS.get());
+    }
+
+    /** Begins to watch only after a long wait. Otherwise a busy server would make all its clients reconnect, and become busier. */
+    public void beginIfSlow(long waitingSinceNs) {
+        if (ServerThreshold.HTTP_CLIENT_WATCH_MS.isReachedBy(
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - waitingSinceNs))) {
+            begin();
+        }
     }
 
     /** Begins to watch. The body of the request must have been read by then. */

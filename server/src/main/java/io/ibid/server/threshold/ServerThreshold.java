@@ -32,7 +32,7 @@ public enum ServerThreshold implements Threshold {
     /** Time for which a request waits for the commit that {@code X-DITTO-TXN-ID} names. */
     HTTP_COMMIT_WAIT_MS(Range.limit(5_000)),
     /** Time after which the connection of a running statement is watched for the client's departure. */
-    HTTP_CLIENT_WATCH_MS(Range.tunable(200, 1, 10)),
+    HTTP_CLIENT_WATCH_MS(Range.tunable(1_000, 1, 10)),
 
     /** Running statements of a lone credential: enough to keep the write lock busy, and for short statements to run beside scans. */
     HTTP_RUNNING_STATEMENTS(Range.limit(32)),

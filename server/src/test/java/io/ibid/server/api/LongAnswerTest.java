@@ -104,7 +104,7 @@ final class LongAnswerTest {
         try (Socket socket = send("HOLD")) {
             assertThat(server.database.begun.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
                     .isTrue();
-            Thread.sleep(700); // long enough to be watched
+            Thread.sleep(1_700); // long enough to be watched
             server.database.released.countDown();
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .startsWith("HTTP/1.1 200")
@@ -119,7 +119,7 @@ final class LongAnswerTest {
                 .contains("keep-alive");
         CompletableFuture<HttpResponse<String>> held =
                 server.client.sendAsync(server.post("HOLD").build(), BodyHandlers.ofString());
-        Thread.sleep(700);
+        Thread.sleep(1_700);
         server.database.released.countDown();
         assertThat(held.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
         for (int i = 0; i < 10; i++) {
