@@ -7,7 +7,6 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.backup.BackupSource;
-import io.ibid.peer.runtime.backup.BackupWriter;
 import io.ibid.peer.runtime.backup.Manifest;
 import io.ibid.server.admission.Lease;
 import io.ibid.server.admission.Resource;
@@ -20,7 +19,6 @@ import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Role;
 import io.ibid.server.tls.TlsChoice;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.slf4j.Logger;
@@ -120,10 +118,10 @@ public final class BackupHandler {
             response.send();
             return;
         }
-        OutputStream body = new BackupOutput(response.outputStream(), exchange.principal());
+        BackupOutput body = new BackupOutput(response.outputStream(), exchange.principal(), exchange.share());
         try {
             try {
-                audit.record(exchange, ACTION, details(BackupWriter.write(sources, body)));
+                audit.record(exchange, ACTION, details(body.writeBackup(sources)));
             } catch (IbidException e) {
                 recordFailure(exchange, e);
                 if (!hasInlineErrors) {

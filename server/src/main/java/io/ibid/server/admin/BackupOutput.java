@@ -2,19 +2,56 @@ package io.ibid.server.admin;
 
 import static io.ibid.server.threshold.ServerThreshold.BACKUP_STALL_MS;
 
+import io.ibid.peer.runtime.backup.BackupSource;
+import io.ibid.peer.runtime.backup.BackupWriter;
+import io.ibid.peer.runtime.backup.Manifest;
+import io.ibid.peer.runtime.statement.ResourceShare.Turn;
+import io.ibid.server.admission.ClientShare;
 import io.ibid.server.http.TimedOutput;
 import io.ibid.server.routing.Principal;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** The body of a backup. It fails when the client stops reading or its key is revoked, so that neither holds the snapshots for ever. */
 final class BackupOutput extends OutputStream {
     private final OutputStream body;
     private final Principal principal;
+    private final ClientShare share;
 
-    BackupOutput(OutputStream body, Principal principal) {
+    /** Null while the backup waits for its client, which must not keep a processor from others. */
+    private @Nullable Turn turn;
+
+    BackupOutput(OutputStream body, Principal principal, ClientShare share) {
         this.body = new TimedOutput(body, BACKUP_STALL_MS);
         this.principal = principal;
+        this.share = share;
+    }
+
+    /** Writes the backup, and takes turns with long reads meanwhile. */
+    Manifest writeBackup(List<BackupSource> sources) throws IOException {
+        try {
+            return BackupWriter.write(sources, this, this::awaitTurn);
+        } finally {
+            endTurn();
+        }
+    }
+
+    private void awaitTurn() {
+        if (turn == null) {
+            turn = share.beginLongRead();
+        }
+        while (!turn.tryProceed()) {
+            // Each attempt blocks for a while.
+        }
+    }
+
+    private void endTurn() {
+        if (turn != null) {
+            turn.close();
+            turn = null;
+        }
     }
 
     @Override
@@ -23,13 +60,12 @@ final class BackupOutput extends OutputStream {
     }
 
     @Override
-    @SuppressWarnings("ThreadPriorityCheck") // virtual threads are not preempted
     public void write(byte[] bytes, int offset, int length) throws IOException {
         if (!principal.isValid()) {
             throw new IOException("the key has expired or was revoked");
         }
+        endTurn();
         body.write(bytes, offset, length);
-        Thread.yield(); // a virtual thread that never blocks would keep its carrier from other requests
     }
 
     @Override

@@ -248,6 +248,11 @@ public final class ClientShare implements ResourceShare {
         return admission.processors.beginRead(client);
     }
 
+    /** As {@link #beginRead}, but waits among the long reads from the start. */
+    public Turn beginLongRead() {
+        return admission.processors.beginLongRead(client);
+    }
+
     @Override
     public Turn beginWrite() {
         admission.processors.onWrite(client);

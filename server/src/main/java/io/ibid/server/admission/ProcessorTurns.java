@@ -65,6 +65,13 @@ final class ProcessorTurns {
         return new Read(client, onActivity(client));
     }
 
+    /** For work that is known to be long, and so gets no free slice. */
+    ResourceShare.Turn beginLongRead(Client client) {
+        Read read = new Read(client, System.nanoTime());
+        read.yieldProcessor();
+        return read;
+    }
+
     /** Returns the time. */
     private long onActivity(Client client) {
         long now = System.nanoTime();

@@ -6,6 +6,8 @@ import io.ibid.peer.runtime.thread.Watchdog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * The body of a response, with a write timeout. A socket has none, so a timer interrupts a blocked write, which closes the connection.
@@ -16,8 +18,14 @@ public final class TimedOutput extends OutputStream {
         void run() throws IOException;
     }
 
+    private static final int RUN_BYTES_MIN = 64 << 10;
+    private static final long RUN_NS = TimeUnit.MILLISECONDS.toNanos(4);
+    private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(200);
+
     private final OutputStream body;
     private final Threshold timeoutMs;
+    private long pausedAtNs = System.nanoTime();
+    private long bytesSincePause;
 
     public TimedOutput(OutputStream body, Threshold timeoutMs) {
         this.body = body;
@@ -33,6 +41,20 @@ public final class TimedOutput extends OutputStream {
     public void write(byte[] bytes, int offset, int length) throws IOException {
         if (length > 0) { // an empty chunk would end the response
             timed(() -> body.write(bytes, offset, length));
+            pauseIfDue(length);
+        }
+    }
+
+    /**
+     * Virtual threads are not preempted, and one with a fast client never blocks. One long response for each processor would stop all other
+     * requests, even if its thread called {@link Thread#yield}.
+     */
+    private void pauseIfDue(int writtenBytes) {
+        bytesSincePause += writtenBytes;
+        if (bytesSincePause >= RUN_BYTES_MIN && System.nanoTime() - pausedAtNs >= RUN_NS) {
+            LockSupport.parkNanos(this, PAUSE_NS);
+            pausedAtNs = System.nanoTime();
+            bytesSincePause = 0;
         }
     }
 

@@ -12,6 +12,7 @@ import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.EncryptionKey;
 import java.io.BufferedOutputStream;
 import java.io.DataOutputStream;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
@@ -32,15 +33,20 @@ import org.jspecify.annotations.Nullable;
 public final class BackupWriter {
     private static final int BLOCK_BYTES = 64 << 10;
 
+    /** Compressing so much takes about 0.1 ms. */
+    private static final int STEP_BYTES = 2 << 10;
+
     private final ChecksumOutput checksum;
     private final ZipOutputStream zip;
+    private final Runnable beforeStep;
     private DataCipher cipher = DataCipher.NONE;
 
     private interface Content {
         void writeTo(DataOutputStream data) throws IOException;
     }
 
-    private BackupWriter(OutputStream out) {
+    private BackupWriter(OutputStream out, Runnable beforeStep) {
+        this.beforeStep = beforeStep;
         this.checksum = new ChecksumOutput(out);
         this.zip = new ZipOutputStream(checksum);
     }
@@ -52,8 +58,13 @@ public final class BackupWriter {
      * @throws IbidException when a database cannot be read; the stream then ends with the message, which {@link BackupFile} reports
      */
     public static Manifest write(List<BackupSource> sources, OutputStream out) throws IOException {
+        return write(sources, out, () -> {});
+    }
+
+    /** @param beforeStep called before each short step of compression. It may block, to leave the processor to others */
+    public static Manifest write(List<BackupSource> sources, OutputStream out, Runnable beforeStep) throws IOException {
         try {
-            return new BackupWriter(out).writeAll(sources);
+            return new BackupWriter(out, beforeStep).writeAll(sources);
         } catch (IbidException e) {
             try {
                 out.write((BackupFormat.FAILURE_PREFIX + e.getMessage()).getBytes(UTF_8));
@@ -200,13 +211,28 @@ public final class BackupWriter {
             OutputStream entry = cipher.encrypts()
                     ? new DeflaterOutputStream(cipher.sealing(name, new EntryOutput()), deflater, BLOCK_BYTES)
                     : new EntryOutput();
-            DataOutputStream data = new DataOutputStream(new BufferedOutputStream(entry, BLOCK_BYTES));
+            DataOutputStream data =
+                    new DataOutputStream(new BufferedOutputStream(new SteppedOutput(entry), BLOCK_BYTES));
             content.writeTo(data);
             data.close();
         } finally {
             deflater.end();
         }
         zip.closeEntry();
+    }
+
+    private final class SteppedOutput extends FilterOutputStream {
+        SteppedOutput(OutputStream out) {
+            super(out);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            for (int done = 0; done < length; done += STEP_BYTES) {
+                beforeStep.run();
+                out.write(bytes, offset + done, Math.min(STEP_BYTES, length - done));
+            }
+        }
     }
 
     /** The current entry. Closing it leaves the archive open. */
