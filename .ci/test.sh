@@ -256,8 +256,7 @@ run_tests() {
   trap 'stop_mavens; clear_line; drop_lock; exit 130' INT TERM HUP
   rm -rf "$work" "$root"/*/"$reports" "$root"/examples/*/"$reports"
   mkdir "$work" && : >"$log" || fail "cannot write to $home"
-  # With the JVM's defaults, the compilers keep growing the heap and refilling the code cache.
-  MAVEN_OPTS="-XX:InitialRAMPercentage=12 -XX:ReservedCodeCacheSize=512m -XX:MetaspaceSize=512m ${MAVEN_OPTS:-}" start_maven build 0 -T2 -DskipTests verify
+  start_maven build 0 -T2 -DskipTests verify
   await_mavens
   if [ -z "$broken" ]; then
     if [ -n "$part" ]; then run_part "$part"; elif [ -n "$quick" ]; then run_quick; else run_suite; fi
