@@ -13,7 +13,9 @@ simulation  ^simulation/                      meshes of 1,000 peers, failovers a
 oracles     /(Mutation)?OracleTest            generated SELECTs and mutations against their oracles
 queries     ^core/.*/(query|live)/            generated joins, observers and hostile statements
 core        ^core/                            damaged stored formats, and models of the store
-peer        ^peer/                            the SDK with small heaps, kills and meshes of 50
+stack       /RealStackTest                    two real peers against plain maps
+disk        ^peer/.*/(folder|journal)/        both stores under kills, power cuts and conversions
+peer        ^peer/                            the SDK with small heaps, on JDK 17 and in meshes of 50
 bench       ^bench/|BenchmarksTest            the benchmarks at small sizes
 cluster     ^cluster/|/failover/|ObjectStore  Kafka, S3 and failovers of real servers
 links       Links?Test|Trickling|/LanTest     slow and breaking links, and meshes in network namespaces
