@@ -11,6 +11,8 @@ import io.ibid.legacy.DittoPeersObserver;
 import io.ibid.legacy.KotlinCallback;
 import io.ibid.legacy.LegacyStore;
 import io.ibid.peer.Release;
+import io.ibid.peer.platform.Host;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
@@ -32,10 +34,9 @@ public final class Ditto implements DittoResource {
     /** The version of this library. */
     public static final String VERSION = Release.VERSION;
 
-    /** The parent directory of databases that have no persistence directory, or a relative one. */
-    public static final File DEFAULT_ROOT_DIRECTORY = Device.operatingSystem().equals("macOS")
-            ? new File(System.getProperty("user.home", "."), "Library/Application Support/Ditto")
-            : new File("").getAbsoluteFile();
+    /** The parent directory of databases that have no persistence directory, or a relative one. On Android, the no-backup directory. */
+    public static final File DEFAULT_ROOT_DIRECTORY =
+            Objects.requireNonNullElse(Host.current().rootDirectory(), new File("/"));
 
     /** The blocking API of the store. */
     public final DittoBlockingStore store;
@@ -63,6 +64,7 @@ public final class Ditto implements DittoResource {
     private final DittoSync stagedSync;
     private final LegacyStore legacyStore;
     private final TransportConditions conditions;
+    private final HostedSync hosted;
     private volatile String deviceName = Device.name();
     private DittoTransportConfig transportConfig = DittoTransportConfig.standard();
     private final CountDownLatch finished = new CountDownLatch(1);
@@ -84,7 +86,7 @@ public final class Ditto implements DittoResource {
     private static DittoConfig configured(DittoDependencies dependencies, DittoIdentity identity) {
         Objects.requireNonNull(identity, "identity");
         String directory = dependencies.persistenceDirectory();
-        dependencies.ensureDirectoryExists(directory);
+        MainThread.runOff(() -> dependencies.ensureDirectoryExists(directory));
         return identity.config().withPersistenceDirectory(directory);
     }
 
@@ -107,18 +109,15 @@ public final class Ditto implements DittoResource {
                 : null;
         this.smallPeerInfo = new DittoSmallPeerInfo(database);
         this.diskUsage = new DittoDiskUsage(database, watches);
-        this.stagedSync = new DittoSync(
-                database,
-                stages,
-                new Transports(database, this::getTransportConfig, config.getConnect(), conditions),
-                auth,
-                presence,
-                watches);
+        Transports transports = new Transports(database, this::getTransportConfig, config.getConnect(), conditions);
+        this.hosted = new HostedSync(database, config, transports, auth);
+        this.stagedSync = new DittoSync(database, stages, transports, hosted, auth, presence, watches);
         this.legacyStore = new LegacyStore(database, DittoException::of, this::blockingStore);
         this.store = new DittoBlockingStore(stagedStore, new LegacyStoreAdapter(legacyStore));
         this.sync = new DittoBlockingSync(stagedSync);
-        DittoLogger.opened(database);
+        MainThread.runOff(() -> DittoLogger.opened(database));
         TransportSettings.warnOfInert(config.getExperimental());
+        Host.current().onOpened(hosted);
     }
 
     private DittoBlockingStore blockingStore() {
@@ -183,7 +182,7 @@ public final class Ditto implements DittoResource {
         return VERSION;
     }
 
-    /** Returns the name that other peers see for this device. Defaults to the host name. */
+    /** Returns the name that other peers see for this device. Defaults to the host name, and on Android to the model. */
     public String getDeviceName() {
         return deviceName;
     }
@@ -217,7 +216,12 @@ public final class Ditto implements DittoResource {
         synchronized (this) {
             transportConfig = replacement.copy();
         }
-        stagedSync.transportConfigChanged();
+        MainThread.runOff(stagedSync::transportConfigChanged);
+    }
+
+    /** On Android, retries at once what a missing permission has prevented. Call it after the user has answered a request. Does not block. */
+    public void refreshPermissions() {
+        Host.current().onPermissionsChanged();
     }
 
     /** Edits a transport configuration. */
@@ -344,7 +348,7 @@ public final class Ditto implements DittoResource {
         if (first && !waits) {
             new Thread(this::finish, "ibid-" + database.databaseId() + "-close").start();
         } else if (first) {
-            finish();
+            MainThread.runOff(this::finish);
         } else if (waits) {
             Stages.awaitUninterruptibly(finished);
         }
@@ -354,6 +358,7 @@ public final class Ditto implements DittoResource {
         try {
             database.close((finishCalls() ? CLOSE_DRAIN_MS : CLOSE_ABORT_MS).value());
         } finally {
+            Host.current().onClosed(hosted);
             stages.close();
             finished.countDown();
         }

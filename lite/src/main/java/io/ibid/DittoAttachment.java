@@ -1,6 +1,7 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.serialization.DittoCborSerializable;
 import java.io.Closeable;
@@ -93,6 +94,10 @@ public final class DittoAttachment implements Closeable {
      */
     public void copyToPath(String path) throws DittoException {
         Path file = Path.of(Objects.requireNonNull(path, "path"));
+        MainThread.runOff(() -> copyTo(file));
+    }
+
+    private void copyTo(Path file) {
         try (InputStream in = getInputStream();
                 OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
             copy(in, out, file);

@@ -3,6 +3,7 @@ package io.ibid;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.legacy.DittoIdentity;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
@@ -52,7 +53,7 @@ public final class DittoAuthenticator {
                 "ibid-" + database.databaseId() + "-login",
                 () -> database.sync().logins().current(server),
                 this::expires);
-        database.sync().logins().expect(server, renewal::onLoginChanged);
+        MainThread.runOff(() -> database.sync().logins().expect(server, renewal::onLoginChanged));
         // A crash may have come between the last login and the hiding of the former user's work.
         // If that fails again, the core logs it, and the status shows nobody until it succeeds.
         database.sync().awaitLoginApplied();
@@ -281,6 +282,10 @@ public final class DittoAuthenticator {
         renewal.stop();
     }
 
+    LoginRenewal renewal() {
+        return renewal;
+    }
+
     /**
      * Stops sync and forgets the login. The documents stay on this device. If another user logs in next, those with undelivered changes are
      * hidden, and are delivered under a login that permits it.
@@ -297,7 +302,7 @@ public final class DittoAuthenticator {
     public void logout(@Nullable LogoutCleanup cleanup) {
         Ditto instance = ditto.get();
         instance.getSync().stop();
-        database.sync().logOut(server);
+        MainThread.runOff(() -> database.sync().logOut(server));
         if (cleanup != null) {
             try {
                 cleanup.onLogout(instance);

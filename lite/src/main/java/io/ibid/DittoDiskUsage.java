@@ -1,5 +1,6 @@
 package io.ibid;
 
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Watches;
 import java.io.IOException;
@@ -27,7 +28,7 @@ public final class DittoDiskUsage {
     /** The tree of the persistence directory at this moment. */
     public DittoDiskUsageItem getCurrent() {
         Closed.require(database);
-        return directory(database.directory(), "");
+        return MainThread.callOff(() -> directory(database.directory(), ""));
     }
 
     /** The same as {@link #getCurrent()}. */

@@ -4,6 +4,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Host;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDeletion;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -49,7 +51,7 @@ public final class DittoFactory {
         Objects.requireNonNull(config, "config");
         Objects.requireNonNull(newKey, "newKey");
         try {
-            KeyChange.encrypt(options(config), newKey.key());
+            MainThread.runOff(() -> KeyChange.encrypt(options(config), newKey.key()));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }
@@ -67,7 +69,8 @@ public final class DittoFactory {
         Objects.requireNonNull(config, "config");
         try {
             DatabaseOptions options = options(config);
-            DatabaseDeletion.delete(Objects.requireNonNull(options.directory()), options.databaseId());
+            MainThread.runOff(
+                    () -> DatabaseDeletion.delete(Objects.requireNonNull(options.directory()), options.databaseId()));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }
@@ -100,6 +103,10 @@ public final class DittoFactory {
     }
 
     static OpenDatabase open(DittoConfig config) {
+        return MainThread.callOff(() -> openHere(config));
+    }
+
+    private static OpenDatabase openHere(DittoConfig config) {
         try {
             if (config.getConnect() instanceof DittoConfig.Connect.Server(String url)) {
                 ServerAddress.parse(url); // a bad one is refused before anything is open
@@ -145,7 +152,15 @@ public final class DittoFactory {
         File given = config.getPersistenceDirectory();
         File directory = given == null ? new File("ditto-" + databaseId) : given;
         if (!directory.isAbsolute()) {
-            directory = new File(Ditto.DEFAULT_ROOT_DIRECTORY, directory.getPath());
+            File root = Host.current().rootDirectory();
+            if (root == null) {
+                throw new IbidException(
+                        ErrorCode.VALIDATION,
+                        "Cannot place the directory " + directory
+                                + " without Android's Context. Depend on io.ibid:ibid-android, and in a second"
+                                + " process call DittoInitializer.initialize(context) first");
+            }
+            directory = new File(root, directory.getPath());
         }
         DittoEncryptionKey key = config.getEncryptionKey();
         return DatabaseOptions.peer(directory.toPath().toAbsolutePath().normalize(), databaseId)

@@ -3,6 +3,7 @@ package io.ibid;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.platform.Threads;
 import io.ibid.peer.runtime.OpenDatabase;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The log of this library, one for the process. Lines of level {@link DittoLogLevel#DEBUG} and above are always kept in {@code ditto_logs} of
  * the instance that was opened last: by default 15 files of at most 1 MiB or a day. Lines that pass the minimum level, {@link DittoLogLevel#INFO} at
- * first, also go to the callback, and to the application's SLF4J provider or, when it has none, to stderr. Thread-safe.
+ * first, also go to the callback, and to the application's SLF4J provider or, when it has none, to logcat or stderr. Thread-safe.
  */
 public final class DittoLogger {
     private static final LogRouter ROUTER = LogRouter.INSTANCE;
@@ -90,6 +91,10 @@ public final class DittoLogger {
      */
     public static DittoULong exportToFileBlocking(String path) throws DittoException {
         Objects.requireNonNull(path, "path");
+        return MainThread.callOff(() -> export(path));
+    }
+
+    private static DittoULong export(String path) {
         try {
             return DittoULong.of(ROUTER.export(Path.of(path)));
         } catch (FileAlreadyExistsException e) {

@@ -66,7 +66,7 @@ public final class DittoPeer {
         return deviceName;
     }
 
-    /** {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}; null as long as the peer has not told it. */
+    /** {@code Android}, {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}; null as long as the peer has not told it. */
     public @Nullable String getOs() {
         return os;
     }

@@ -3,6 +3,7 @@ package io.ibid;
 import static io.ibid.peer.threshold.SdkThreshold.APP_SMALL_PEER_INFO_BYTES;
 
 import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.serialization.DittoJsonSerializable;
 import java.io.IOException;
@@ -29,7 +30,7 @@ public final class DittoSmallPeerInfo {
     DittoSmallPeerInfo(OpenDatabase database) {
         this.database = database;
         this.file = database.directory().resolve("ditto_system_info").resolve("small_peer_info.json");
-        this.metadata = read(file, database.cipher());
+        this.metadata = MainThread.callOff(() -> read(file, database.cipher()));
         tell();
     }
 
@@ -109,7 +110,11 @@ public final class DittoSmallPeerInfo {
         set(Metadata.parse(json, "small peer info"));
     }
 
-    private synchronized void set(DittoJsonSerializable.ObjectValue object) throws DittoException {
+    private void set(DittoJsonSerializable.ObjectValue object) {
+        MainThread.runOff(() -> store(object));
+    }
+
+    private synchronized void store(DittoJsonSerializable.ObjectValue object) throws DittoException {
         byte[] json = object.toJsonString().getBytes(StandardCharsets.UTF_8);
         if (APP_SMALL_PEER_INFO_BYTES.isExceededBy(json.length)) {
             throw new DittoException.PresenceException(

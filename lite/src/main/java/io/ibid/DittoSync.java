@@ -3,6 +3,8 @@ package io.ibid;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Host;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.sync.SyncClasses;
 import io.ibid.peer.sdk.PlainValues;
@@ -29,6 +31,7 @@ public final class DittoSync {
     private final OpenDatabase database;
     private final Stages stages;
     private final Transports transports;
+    private final HostedSync hosted;
     private final @Nullable DittoAuthenticator auth;
     private final DittoPresence presence;
     private final Arrivals arrivals;
@@ -38,12 +41,14 @@ public final class DittoSync {
             OpenDatabase database,
             Stages stages,
             Transports transports,
+            HostedSync hosted,
             @Nullable DittoAuthenticator auth,
             DittoPresence presence,
             Watches watches) {
         this.database = database;
         this.stages = stages;
         this.transports = transports;
+        this.hosted = hosted;
         this.auth = auth;
         this.presence = presence;
         this.arrivals = new Arrivals(database, watches);
@@ -58,6 +63,10 @@ public final class DittoSync {
      *     connects to a server and has no way to log in; {@code sdk/unsupported} for HTTP without the server library
      */
     public void start() throws DittoException {
+        MainThread.runOff(this::startHere);
+    }
+
+    private void startHere() {
         if (database.isClosed()) {
             throw Closed.error(database.databaseId());
         }
@@ -73,6 +82,7 @@ public final class DittoSync {
         if (auth != null) {
             auth.started();
         }
+        Host.current().onSyncChanged(hosted);
     }
 
     /**
@@ -92,7 +102,7 @@ public final class DittoSync {
                 return new CustomTransport.Streams(stream.input(), stream.output());
             });
             database.sync().addTransport(custom);
-            return () -> database.sync().removeTransport(custom);
+            return () -> MainThread.runOff(() -> database.sync().removeTransport(custom));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }
@@ -103,6 +113,7 @@ public final class DittoSync {
         transports.configured();
         if (isActive()) {
             transports.change(auth == null ? null : auth.server());
+            Host.current().onSyncChanged(hosted);
         }
     }
 
@@ -111,7 +122,8 @@ public final class DittoSync {
         if (auth != null) {
             auth.stopped();
         }
-        transports.stop();
+        MainThread.runOff(transports::stop);
+        Host.current().onSyncChanged(hosted);
     }
 
     /** Returns whether sync was started and has not been stopped since. */

@@ -3,6 +3,7 @@ package io.ibid;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.attachment.AttachmentStore;
 import io.ibid.peer.runtime.attachment.FetchTask;
 import io.ibid.peer.runtime.attachment.HeldContent;
@@ -45,11 +46,13 @@ final class StoreAttachments {
 
     DittoAttachment create(InputStream in, @Nullable Map<String, ?> metadata) throws DittoException {
         DittoAttachment attachment = create(() -> store.add(Objects.requireNonNull(in, "stream")), metadata);
-        try {
-            in.close();
-        } catch (IOException e) {
-            LOG.warn("Cannot close the stream of attachment {}: {}", attachment.getId(), e.getMessage());
-        }
+        MainThread.runOff(() -> {
+            try {
+                in.close();
+            } catch (IOException e) {
+                LOG.warn("Cannot close the stream of attachment {}: {}", attachment.getId(), e.getMessage());
+            }
+        });
         return attachment;
     }
 
@@ -57,7 +60,7 @@ final class StoreAttachments {
             throws DittoException {
         try {
             Value.Struct noted = texts(metadata);
-            HeldContent content = adding.get();
+            HeldContent content = MainThread.callOff(adding);
             return new DittoAttachment(content, DittoAttachmentToken.of(content.id(), content.length(), noted));
         } catch (IbidException e) {
             throw DittoException.of(e);

@@ -5,6 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
@@ -114,8 +115,12 @@ final class StoreStatements {
         }
     }
 
-    /** In the calling thread. */
+    /** Blocks the calling thread. */
     DittoQueryResult run(String query, @Nullable Map<String, ?> arguments) throws DittoException {
+        return MainThread.callOff(() -> runHere(query, arguments));
+    }
+
+    private DittoQueryResult runHere(String query, @Nullable Map<String, ?> arguments) {
         try (Execution execution = database.execute(query, PlainValues.arguments(arguments), ExecuteOptions.STANDARD)) {
             return result(query, execution);
         } catch (IbidException e) {

@@ -6,6 +6,7 @@ import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.runtime.sync.SyncClasses;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.ServerAddress;
@@ -29,6 +30,7 @@ final class Transports {
     private final TransportConditions conditions;
     private @Nullable HttpServer http;
     private @Nullable DittoHttpListenConfig served;
+    private long stretchedRetryIntervalMs;
 
     Transports(
             OpenDatabase database,
@@ -61,10 +63,26 @@ final class Transports {
                 .configureLan(TransportSettings.lanMode(now), now.getGlobal().getSyncGroup());
     }
 
+    boolean isMdnsEnabled() {
+        return TransportSettings.lanMode(config.get()) == LanMode.MDNS;
+    }
+
+    /** Lets the backoff of dials grow to this delay, even if the configured interval is shorter; 0 ends that. */
+    synchronized void stretchRetryInterval(long intervalMs) {
+        stretchedRetryIntervalMs = intervalMs;
+        applyRetryInterval();
+    }
+
+    private synchronized void applyRetryInterval() {
+        database.sync()
+                .setRetryIntervalMs(
+                        Math.max(stretchedRetryIntervalMs, TransportSettings.retryIntervalMs(config.get())));
+    }
+
     /** The configuration has changed, whether or not sync is active. */
     void configured() {
         DittoTransportConfig now = config.get();
-        database.sync().setRetryIntervalMs(TransportSettings.retryIntervalMs(now));
+        applyRetryInterval();
         database.sync().setRoutingHint(now.getGlobal().getRoutingHint());
         boolean hasServer = !now.getConnect().getWebsocketUrls().isEmpty();
         if (hasServer

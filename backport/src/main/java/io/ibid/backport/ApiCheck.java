@@ -128,7 +128,7 @@ final class ApiCheck {
     private boolean isLibrary(String type) {
         return !api.has(type)
                 && (type.startsWith("javax/jmdns/")
-                        || Stream.of("java/", "javax/", "jdk/", "sun/", "com/sun/")
+                        || Stream.of("java/", "javax/", "jdk/", "sun/", "com/sun/", "android/", "dalvik/")
                                 .noneMatch(type::startsWith));
     }
 

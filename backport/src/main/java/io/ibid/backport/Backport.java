@@ -92,7 +92,7 @@ public final class Backport {
         return types;
     }
 
-    private static List<Path> classFiles(Path folder) throws IOException {
+    static List<Path> classFiles(Path folder) throws IOException {
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(file -> file.toString().endsWith(".class"))
                     .sorted()
@@ -100,7 +100,7 @@ public final class Backport {
         }
     }
 
-    private static ClassNode parse(byte[] bytes, int options) {
+    static ClassNode parse(byte[] bytes, int options) {
         ClassNode type = new ClassNode();
         new ClassReader(bytes).accept(type, options);
         return type;

@@ -103,6 +103,32 @@ class BackportTest {
         assertThat(Files.getLastModifiedTime(file)).isEqualTo(written);
     }
 
+    @Test
+    void the_gate_finds_calls_inside_an_aar_unless_they_are_accepted() throws Exception {
+        compile("class Planted { Object one = java.util.HexFormat.of(); Object two = java.math.BigInteger.TWO; }");
+        List<Path> aar = List.of(zip("library.aar", zip("classes.jar", folder.resolve("app"))));
+        assertThat(AndroidGate.run(aar, List.of("other/ java"))).hasSize(2);
+        assertThat(AndroidGate.run(aar, List.of("# guarded", "app/Source java.util.HexFormat")))
+                .singleElement()
+                .asString()
+                .contains("BigInteger.TWO");
+    }
+
+    private Path zip(String name, Path content) {
+        Path archive = folder.resolve(name);
+        ToolProvider.findFirst("jar")
+                .orElseThrow()
+                .run(
+                        System.out,
+                        System.err,
+                        "cf",
+                        archive.toString(),
+                        "-C",
+                        folder.toString(),
+                        content.getFileName().toString());
+        return archive;
+    }
+
     private void compile(String source) throws IOException {
         Path file = Files.writeString(folder.resolve("Source.java"), "package app; " + source);
         assertThat(ToolProvider.findFirst("javac")

@@ -4,6 +4,7 @@ import io.ibid.DittoBlockingStore;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.Observer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.Committed;
@@ -84,7 +85,7 @@ final class Engine implements Runner {
     /** Does something whose failure the application sees. */
     <T> T translated(Supplier<T> action) {
         try {
-            return action.get();
+            return MainThread.callOff(action);
         } catch (Carried carried) {
             throw Thrown.sneak(carried.getCause());
         } catch (RuntimeException e) {

@@ -52,6 +52,34 @@ class LinkTest extends SessionFixture {
     }
 
     /** Counts the dials of two minutes, after the backoff has reached its cap. A stopped peer answers each one with ERROR. */
+    @Test
+    void a_change_of_network_ends_a_long_backoff() {
+        dialsInALongOutage(900_000);
+        Lab.process(server).database().sync().start();
+        SyncEngine sync = Lab.process(device).database().sync();
+        lab.run(2_000);
+        assertThat(sync.describe()).noneMatch(line -> line.startsWith("OPEN"));
+        sync.onNetworkChanged();
+        sync.onNetworkChanged();
+        lab.run(500);
+        assertThat(sync.describe()).singleElement().asString().startsWith("OPEN");
+    }
+
+    @Test
+    void a_change_of_network_probes_an_idle_link_and_keeps_it() {
+        connect();
+        SyncEngine sync = Lab.process(device).database().sync();
+        sync.setBackground(true);
+        lab.run(120_000);
+        for (int change = 0; change < 3; change++) {
+            lab.sent.clear();
+            sync.onNetworkChanged();
+            lab.run(15_000);
+            assertThat(lab.sent).isNotEmpty();
+            assertThat(lab.labels()).doesNotContain("HELLO");
+        }
+    }
+
     private int dialsInALongOutage(long retryIntervalMs) {
         lab = new Lab();
         connect();

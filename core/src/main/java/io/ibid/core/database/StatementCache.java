@@ -42,6 +42,7 @@ public final class StatementCache {
     StatementCache(LongSupplier sizeMax, MemoryAccount memory) {
         this.memory = memory;
         this.sizeMax = sizeMax;
+        memory.registerCache(this::clear);
     }
 
     public Statement prepare(String text, StatementOptions options) {

@@ -9,6 +9,7 @@ public final class MemoryAccount {
     private final MemoryBudget budget;
     private final MemoryUse use;
     private final AtomicLong usedBytes = new AtomicLong();
+    private volatile Runnable emptyCache = () -> {};
 
     MemoryAccount(MemoryBudget budget, MemoryUse use) {
         this.budget = budget;
@@ -87,7 +88,19 @@ public final class MemoryAccount {
         budget.overdraftListeners.remove(listener);
     }
 
+    /** Sets what {@link MemoryBudget#emptyCaches} runs for this account, on any thread. */
+    public void registerCache(Runnable empty) {
+        unregisterCache();
+        emptyCache = empty;
+        budget.caches.add(empty);
+    }
+
+    public void unregisterCache() {
+        budget.caches.remove(emptyCache);
+    }
+
     void close() {
+        unregisterCache();
         budget.accountChanged(use, usedBytes.getAndSet(CLOSED), 0);
     }
 }

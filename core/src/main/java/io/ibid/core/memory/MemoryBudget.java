@@ -23,6 +23,7 @@ public final class MemoryBudget {
     private final AtomicInteger stores = new AtomicInteger();
 
     final List<Runnable> overdraftListeners = new CopyOnWriteArrayList<>();
+    final List<Runnable> caches = new CopyOnWriteArrayList<>();
 
     /** @param heapBytes the largest size of the heap; tests pass a tiny one */
     public MemoryBudget(long heapBytes) {
@@ -43,6 +44,11 @@ public final class MemoryBudget {
     /** What all databases keep now. */
     public long usedBytes() {
         return totalBytes.get();
+    }
+
+    /** Empties the caches of all databases, because the system is short of memory. They fill again with use. */
+    public void emptyCaches() {
+        caches.forEach(Runnable::run);
     }
 
     void accountsClosed() {

@@ -132,7 +132,7 @@ public final class ConnectionChooser {
     }
 
     /** Dials without regard to earlier failures, because their cause may be gone. */
-    private void resetBackoff() {
+    public void resetBackoff() {
         peers.forEach(peer -> peer.resetBackoff(clock.monotonicMs()));
         meshChanged();
     }

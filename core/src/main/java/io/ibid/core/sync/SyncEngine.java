@@ -264,6 +264,11 @@ public final class SyncEngine {
 
     // ---- events
 
+    /** The device has another network, or may use it again: a dial may succeed now, and an open link may be dead. */
+    public void onNetworkChanged() {
+        sessions.onNetworkChanged();
+    }
+
     /** Called for each published commit, in order. */
     public void onCommit(Commit commit) {
         receivers.onCommit(commit);

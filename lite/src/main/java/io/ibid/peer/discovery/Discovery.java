@@ -62,6 +62,9 @@ public interface Discovery extends AutoCloseable {
     /** Tells how often to look for changed interfaces, if the platform does not report them. A change causes a look at once. */
     default void setPollInterval(long intervalMs) {}
 
+    /** Announces and browses anew on every interface, because packets may have been dropped until now. */
+    default void restart() {}
+
     /** Withdraws the services and stops, without waiting for the network. */
     @Override
     void close();

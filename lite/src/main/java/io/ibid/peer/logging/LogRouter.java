@@ -4,6 +4,7 @@ import static io.ibid.peer.threshold.SdkThreshold.LOG_CALLBACK_QUEUE_LINES;
 
 import io.ibid.core.env.Logs;
 import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -20,7 +21,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -33,7 +36,7 @@ import org.slf4j.spi.SLF4JServiceProvider;
  * Where the log of this process goes once it has an embedded database. Each line of level DEBUG or above is put into the files of the
  * database that was opened last, among the encrypted ones if there are any.
  * A line that passes the minimum level goes to the application as well: to its callback, and to its SLF4J
- * provider, or to stderr when it has none. One per process; any thread.
+ * provider, or to logcat or stderr when it has none. One per process; any thread.
  */
 public final class LogRouter implements Logs.Sink {
     /** In the directory of a database, the folder with its log files. */
@@ -42,23 +45,33 @@ public final class LogRouter implements Logs.Sink {
     /** The only one. */
     public static final LogRouter INSTANCE = new LogRouter();
 
-    private final boolean hasProvider = hasProvider();
     private final LinkedHashMap<Path, LogFiles> files = new LinkedHashMap<>();
-    private final ThreadPoolExecutor callbacks =
-            new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons("ibid-log"));
+    private final ThreadPoolExecutor callbacks = newSerialExecutor("ibid-log");
+    private final ThreadPoolExecutor mainThreadWriter = newSerialExecutor("ibid-log-of-main");
+    private final Semaphore mainThreadLines = new Semaphore(LOG_CALLBACK_QUEUE_LINES.intValue());
     private volatile @Nullable LogFiles current;
     private volatile @Nullable Callback callback;
     private volatile @Nullable Path textFile;
     private volatile Level minimum = Level.INFO;
     private volatile boolean enabled = true;
 
-    private LogRouter() {
-        callbacks.allowCoreThreadTimeOut(true);
+    private LogRouter() {}
+
+    private static ThreadPoolExecutor newSerialExecutor(String name) {
+        ThreadPoolExecutor executor =
+                new ThreadPoolExecutor(1, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), Threads.daemons(name));
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
     }
 
     /** Hears the lines that pass, in order, on a thread of its own. */
     public interface Callback {
         void log(Level level, String message) throws Exception;
+    }
+
+    /** Searches the class path when the first line is forwarded, which is never on the main thread. */
+    private static final class Slf4j {
+        static final boolean HAS_PROVIDER = hasProvider();
     }
 
     private static boolean hasProvider() {
@@ -84,10 +97,23 @@ public final class LogRouter implements Logs.Sink {
     public void log(String logger, Level level, String message, @Nullable Throwable failure) {
         LogLine line = new LogLine(OffsetDateTime.now(ZoneId.systemDefault()), level, logger, message, failure);
         LogFiles open = current;
-        if (open != null && level.toInt() >= Level.DEBUG.toInt()) {
+        boolean passes = passes(level);
+        if (!Host.current().isMainThread()) {
+            write(line, open, passes);
+            return;
+        }
+        mainThreadLines.acquireUninterruptibly();
+        mainThreadWriter.execute(() -> {
+            mainThreadLines.release();
+            write(line, open, passes);
+        });
+    }
+
+    private void write(LogLine line, @Nullable LogFiles open, boolean passes) {
+        if (open != null && line.level().toInt() >= Level.DEBUG.toInt()) {
             open.append(line.json());
         }
-        if (passes(level)) {
+        if (passes) {
             tell(line);
         }
     }
@@ -106,12 +132,12 @@ public final class LogRouter implements Logs.Sink {
     }
 
     private void forward(LogLine line) {
-        if (hasProvider) {
+        if (Slf4j.HAS_PROVIDER) {
             LoggerFactory.getLogger(line.target())
                     .atLevel(line.level())
                     .setCause(line.failure())
                     .log(line.message());
-        } else {
+        } else if (!Host.current().tryLog(line.level(), line.target() + ": " + line.messageWithFailure())) {
             System.err.println(line.text());
         }
     }
@@ -176,7 +202,18 @@ public final class LogRouter implements Logs.Sink {
     }
 
     /** They take it no more; those of the database that was opened before take it again. */
-    public synchronized void close(Path folder) {
+    public void close(Path folder) {
+        awaitMainThreadLines();
+        closeFiles(folder);
+    }
+
+    private void awaitMainThreadLines() {
+        if (mainThreadWriter.getPoolSize() > 0) {
+            CompletableFuture.runAsync(() -> {}, mainThreadWriter).join();
+        }
+    }
+
+    private synchronized void closeFiles(Path folder) {
         LogFiles closed = files.remove(folder);
         if (closed != null) {
             chooseCurrent();
@@ -197,6 +234,7 @@ public final class LogRouter implements Logs.Sink {
      * @throws NoSuchFileException when its folder does not exist
      */
     public long export(Path target) throws IOException {
+        awaitMainThreadLines();
         try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.CREATE_NEW)) {
             export(out);
         }

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** What the runtime tells about processes. Android has no {@code ProcessHandle}, but it has Linux's {@code /proc}. */
 public final class Processes {
@@ -14,7 +15,7 @@ public final class Processes {
     private Processes() {}
 
     public static long currentId() {
-        OptionalMethod current = OptionalMethod.find(HANDLE, "current");
+        OptionalMethod current = findInHandle("current");
         if (current != null) {
             return (Long) OptionalMethod.require(HANDLE, "pid").call(current.call(null));
         }
@@ -27,12 +28,16 @@ public final class Processes {
 
     /** When a living process started. Empty if that is unknown, and for a zombie, which has no command. */
     public static Optional<Instant> startOf(long id) {
-        return Optional.ofNullable(OptionalMethod.find(HANDLE, "of", long.class))
+        return Optional.ofNullable(findInHandle("of", long.class))
                 .flatMap(of -> (Optional<?>) of.call(null, id))
                 .map(process -> OptionalMethod.require(HANDLE, "info").call(process))
                 .filter(info -> detail(info, "command").isPresent())
                 .flatMap(info -> detail(info, "startInstant"))
                 .map(Instant.class::cast);
+    }
+
+    private static @Nullable OptionalMethod findInHandle(String name, Class<?>... parameters) {
+        return RuntimePlatform.isAndroid() ? null : OptionalMethod.find(HANDLE, name, parameters);
     }
 
     private static Optional<?> detail(Object info, String name) {

@@ -34,7 +34,12 @@ final class RuntimePlatform implements Platform {
             IO_TASKS_MAX);
 
     RuntimePlatform(boolean wantsVirtualThreads) {
-        virtualThreads = wantsVirtualThreads ? findVirtualThreads() : null;
+        virtualThreads = wantsVirtualThreads && !isAndroid() ? findVirtualThreads() : null;
+    }
+
+    /** Reflection proves little on Android, whose class library also has methods that are not part of its API. */
+    static boolean isAndroid() {
+        return "Dalvik".equals(System.getProperty("java.vm.name"));
     }
 
     private static @Nullable ThreadFactory findVirtualThreads() {
@@ -50,7 +55,7 @@ final class RuntimePlatform implements Platform {
 
     @Override
     public TlsProvider tls() {
-        return TlsProvider.ofRuntime();
+        return Host.current().tls();
     }
 
     @Override

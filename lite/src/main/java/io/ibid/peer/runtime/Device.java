@@ -5,6 +5,7 @@ import static io.ibid.peer.threshold.SdkThreshold.DEVICE_NAME_BYTES;
 import io.ibid.core.env.Logs;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.peer.Release;
+import io.ibid.peer.platform.Host;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -13,7 +14,6 @@ import java.nio.CharBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Locale;
 import org.slf4j.Logger;
 
 /** The machine that this process runs on, as other peers are told of it. */
@@ -31,16 +31,16 @@ public final class Device {
         return new PeerDescription(deviceName, operatingSystem(), Release.VERSION, metadata);
     }
 
-    /** {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}. */
     public static String operatingSystem() {
-        String name = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
-        return name.startsWith("linux")
-                ? "Linux"
-                : name.startsWith("mac") ? "macOS" : name.startsWith("windows") ? "Windows" : "Generic";
+        return Host.current().operatingSystem();
     }
 
     /** The host's name, as the environment or the system tells it. */
     public static String name() {
+        String given = Host.current().deviceName();
+        if (given != null) {
+            return shortened(given);
+        }
         for (String variable : new String[] {"HOSTNAME", "COMPUTERNAME"}) {
             String name = System.getenv(variable);
             if (name != null && !name.isBlank()) {

@@ -5,6 +5,7 @@ import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.LiveSelect;
 import io.ibid.core.query.Statement;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
@@ -28,7 +29,7 @@ final class Observers {
         Statement observed = select.statement();
         if (observed.isJoin()) {
             // Rejects a join that no index serves now, while the caller can still see the error.
-            statements.read(observed, arguments, how).close();
+            MainThread.runOff(() -> statements.read(observed, arguments, how).close());
         }
         Observer observer = new Observer(
                 text,

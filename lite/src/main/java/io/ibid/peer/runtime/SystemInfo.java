@@ -63,15 +63,17 @@ final class SystemInfo implements SystemCollection {
         hidesErrors = true;
     }
 
+    /** Android's {@code os.name} is Linux. */
+    private static String systemName() {
+        return Device.operatingSystem().equals("Android") ? "Android" : System.getProperty("os.name");
+    }
+
     private List<Value.Struct> sampled() {
         Rows rows = new Rows(Instant.now().toString());
         rows.add("core", "ditto_sdk_version", Value.of(Release.VERSION));
         rows.add("core", "ditto_sdk_commit", Value.of(Release.commit()));
         rows.add("core", "ditto_sdk_language", Value.of("Java"));
-        rows.add(
-                "core",
-                "ditto_sdk_platform",
-                Value.of(System.getProperty("os.name") + " " + System.getProperty("os.arch")));
+        rows.add("core", "ditto_sdk_platform", Value.of(systemName() + " " + System.getProperty("os.arch")));
         for (Settings.Setting setting : database.parameters().notStandard()) {
             rows.add("core", "non_default_system_parameter[" + setting.name() + "]", setting.value());
         }

@@ -18,6 +18,7 @@ import com.fasterxml.jackson.databind.ser.BeanSerializerModifier;
 import com.fasterxml.jackson.databind.type.MapType;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.platform.Host;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.List;
@@ -40,6 +41,7 @@ public final class UserObjects {
                 .enable(SerializationFeature.FAIL_ON_SELF_REFERENCES)
                 .addModule(new SimpleModule().setSerializerModifier(new OwnClasses()))
                 .addModules(kotlinSupport())
+                .addModules(Host.current().jacksonModules())
                 .build();
     }
 

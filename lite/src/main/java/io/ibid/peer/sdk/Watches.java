@@ -146,10 +146,22 @@ public final class Watches implements AutoCloseable {
             }
         }
 
+        /** A look that races with the database's close may fail. On Android, the handler of uncaught exceptions would end the app for that. */
+        private @Nullable T stateUnlessCancelled() {
+            try {
+                return state.get();
+            } catch (RuntimeException e) {
+                if (cancelled.get()) {
+                    return null;
+                }
+                throw e;
+            }
+        }
+
         private void tell() {
             try {
-                T now = state.get();
-                if (!now.equals(last) && !cancelled.get()) {
+                T now = stateUnlessCancelled();
+                if (now != null && !now.equals(last) && !cancelled.get()) {
                     last = now;
                     listener.changed(now);
                 }

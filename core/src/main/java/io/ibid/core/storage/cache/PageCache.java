@@ -54,6 +54,15 @@ final class PageCache {
     PageCache(MemoryAccount memory, Tables tables) {
         this.memory = memory;
         this.tables = tables;
+        memory.registerCache(this::clear);
+    }
+
+    /** The pages that a write in flight holds stay. */
+    private void clear() {
+        State before = state.getAndUpdate(current -> new State(current.version(), Pages.none()));
+        if (before.version() != UNSETTLED) {
+            memory.set(0);
+        }
     }
 
     Tables tables() {

@@ -114,6 +114,15 @@ final class BlockCache {
     synchronized void trim() {
         long limit = options.cacheLimit();
         isFull = data.bytes + metadata.bytes > limit - limit / 16;
+        evictDownTo(limit);
+    }
+
+    synchronized void clear() {
+        isFull = false;
+        evictDownTo(0);
+    }
+
+    private void evictDownTo(long limit) {
         while (data.bytes + metadata.bytes > limit) {
             (data.bytes > limit / DATA_SHARE ? data : metadata).evict();
         }

@@ -71,7 +71,8 @@ final class Maintenance {
         }
     }
 
-    void start() {
+    void start(BlockCache cache) {
+        memory.registerCache(cache::clear);
         memory.addOverdraftListener(overdraftListener);
         isEraseRequested.set(catalog.manifest().isErasing());
         scheduleMerge();
@@ -225,6 +226,7 @@ final class Maintenance {
     /** Waits for a step or a request in progress. The head is closed, so no other follows. */
     synchronized void stop() {
         memory.removeOverdraftListener(overdraftListener);
+        memory.unregisterCache();
         synchronized (erasureRecord) {
             List.of(flush, merge, review, endPause, shrink).forEach(Job::cancel);
         }

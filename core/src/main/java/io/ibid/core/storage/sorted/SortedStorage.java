@@ -101,7 +101,7 @@ public final class SortedStorage implements Storage {
         } catch (IOException cause) {
             throw Failures.of(folder, "open", cause);
         }
-        maintenance.start();
+        maintenance.start(tables.cache);
         return this;
     }
 

@@ -46,8 +46,8 @@ final class Dialer implements Links.Dialler {
 
     private record Connected(Session session) implements Phase {}
 
-    /** The timer dials again. */
-    private record BackingOff(Timers.Timer timer) implements Phase {}
+    /** The timer dials again. The remote peer has asked for no dial until {@code notBeforeMs}. */
+    private record BackingOff(Timers.Timer timer, long notBeforeMs) implements Phase {}
 
     /** Another connection leads to the peer at this address. Dialing resumes when a session with that peer closes. */
     private record Standby(PeerKey peer) implements Phase {}
@@ -91,8 +91,7 @@ final class Dialer implements Links.Dialler {
             case Idle idle -> false;
             case Dialing dialing -> phase instanceof Idle || phase instanceof BackingOff;
             case Connected connected -> phase instanceof Dialing;
-            case BackingOff backingOff ->
-                phase instanceof Dialing || phase instanceof Connected || phase instanceof Standby;
+            case BackingOff backingOff -> !(phase instanceof Idle || phase instanceof Stopped);
             case Standby standby -> phase instanceof Connected;
             case Stopped stopped -> !(phase instanceof Stopped);
         };
@@ -206,6 +205,15 @@ final class Dialer implements Links.Dialler {
         }
     }
 
+    /** Starts the backoff over, because its failures happened on another network. */
+    void onNetworkChanged() {
+        backoff.reset();
+        if (phase instanceof BackingOff waiting) {
+            waiting.timer().cancel();
+            backOff(Math.max(0, waiting.notBeforeMs() - env.clock().monotonicMs()), false);
+        }
+    }
+
     private void resetAfterSuccess() {
         backoff.reset();
         lastFailure = null;
@@ -215,15 +223,16 @@ final class Dialer implements Links.Dialler {
 
     private void backOff(long retryAfterMs, boolean isMisconfigured) {
         long delayMs = backoff.nextDelayMs(retryAfterMs, isMisconfigured);
-        transitionTo(new BackingOff(env.timers().after(delayMs, this::dial)));
+        transitionTo(new BackingOff(
+                env.timers().after(delayMs, this::dial), env.clock().monotonicMs() + retryAfterMs));
     }
 
     /** Stops dialing for good, and ends the session if there is one. */
     void stop(String reason) {
         Phase before = phase;
         transitionTo(new Stopped());
-        if (before instanceof BackingOff(Timers.Timer timer)) {
-            timer.cancel();
+        if (before instanceof BackingOff waiting) {
+            waiting.timer().cancel();
         } else if (before instanceof Connected(Session session)) {
             session.disconnect(reason);
         }

@@ -211,6 +211,11 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         return isInBackground;
     }
 
+    public void onNetworkChanged() {
+        dialers.values().forEach(Dialer::onNetworkChanged);
+        all().forEach(Session::onNetworkChanged);
+    }
+
     public void setBackground(boolean isInBackground) {
         if (isInBackground != this.isInBackground) {
             this.isInBackground = isInBackground;

@@ -259,6 +259,11 @@ public final class Session implements Link.Handler, SessionContext {
         eventIfOpen(this::announcePowerProfile);
     }
 
+    /** Returns an idle link to the short timeouts until the remote peer has answered a probe. */
+    public void onNetworkChanged() {
+        eventIfOpen(() -> noteTraffic(true));
+    }
+
     private void eventIfOpen(Runnable body) {
         if (phase == Phase.OPEN) {
             event(body);

@@ -6,6 +6,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.InterfaceFilter;
 import io.ibid.peer.platform.Threads;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.Selector;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +31,7 @@ public final class MdnsDiscovery implements Discovery {
     private final InterfaceFilter filter;
     private final Client client;
     private final Selector selector;
+    private final AtomicBoolean isRestartDue = new AtomicBoolean();
     private final Thread thread = Threads.daemon("ibid-mdns", this::run);
     /** By the name of the interface. Discovery thread only. */
     private Map<String, MdnsEndpoint> endpoints = Map.of();
@@ -57,7 +60,7 @@ public final class MdnsDiscovery implements Discovery {
 
     private void run() {
         initializeSlf4jQuietly();
-        try (selector) {
+        try (Closeable closing = this::closeSelector) {
             try {
                 serve();
             } finally {
@@ -87,7 +90,7 @@ public final class MdnsDiscovery implements Discovery {
         long nextScanMs = monotonicMs();
         long intervalMs = SCAN_INTERVAL_MS;
         while (!closed) {
-            if (monotonicMs() >= nextScanMs || intervalMs != wantedIntervalMs) {
+            if (monotonicMs() >= nextScanMs || intervalMs != wantedIntervalMs || isRestartDue.get()) {
                 scan(intervalMs);
                 intervalMs = wantedIntervalMs;
                 nextScanMs = monotonicMs() + intervalMs;
@@ -109,10 +112,11 @@ public final class MdnsDiscovery implements Discovery {
         long extraWaitMs = intervalMs - SCAN_INTERVAL_MS;
         boolean hasSlept = SLEEP_GAP_MS.isExceededBy(Math.abs(wallMs - lastScanWallMs) - extraWaitMs);
         lastScanWallMs = wallMs;
+        boolean replacesAll = isRestartDue.getAndSet(false) || hasSlept;
         Map<String, MdnsEndpoint> current = new LinkedHashMap<>();
         for (LocalInterface local : LocalInterface.scan(filter)) {
             MdnsEndpoint endpoint = endpoints.get(local.name());
-            if (endpoint == null || hasSlept || !endpoint.local().equals(local)) {
+            if (endpoint == null || replacesAll || !endpoint.local().equals(local)) {
                 log.debug("Discovery starts on {} with {}", local.name(), local.addresses());
                 endpoint = new MdnsEndpoint(local, selector, client, MdnsDiscovery::monotonicMs);
                 endpoint.sendDue();
@@ -135,8 +139,25 @@ public final class MdnsDiscovery implements Discovery {
     public void setPollInterval(long intervalMs) {
         if (intervalMs != wantedIntervalMs) {
             wantedIntervalMs = intervalMs;
+            wakeUp();
+        }
+    }
+
+    @Override
+    public void restart() {
+        isRestartDue.set(true);
+        wakeUp();
+    }
+
+    /** Android throws if the selector is closed, as it is once the thread has ended. */
+    private synchronized void wakeUp() {
+        if (selector.isOpen()) {
             selector.wakeup();
         }
+    }
+
+    private synchronized void closeSelector() throws IOException {
+        selector.close();
     }
 
     @Override
@@ -148,7 +169,7 @@ public final class MdnsDiscovery implements Discovery {
     @Override
     public void close() {
         closed = true;
-        selector.wakeup();
+        wakeUp();
         try {
             thread.join(CLOSE_TIMEOUT.toMillis());
         } catch (InterruptedException e) {

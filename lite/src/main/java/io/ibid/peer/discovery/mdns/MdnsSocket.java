@@ -97,7 +97,9 @@ final class MdnsSocket {
         try {
             opened.setOption(StandardSocketOptions.SO_REUSEADDR, true);
             reusePort(opened);
-            opened.bind(new InetSocketAddress(PORT))
+            // Android's default wildcard is ::, which an IPv4 channel rejects.
+            InetAddress wildcard = InetAddress.getByAddress(new byte[group.getAddress().length]);
+            opened.bind(new InetSocketAddress(wildcard, PORT))
                     .setOption(StandardSocketOptions.IP_MULTICAST_IF, local.device())
                     .setOption(StandardSocketOptions.IP_MULTICAST_TTL, HOP_LIMIT)
                     .setOption(StandardSocketOptions.IP_MULTICAST_LOOP, true)

@@ -5,6 +5,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.peer.platform.Cleanup;
+import io.ibid.peer.platform.MainThread;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -50,7 +51,7 @@ public final class HeldContent implements AutoCloseable {
      */
     public byte[] read(long offset, int count) {
         checkOpen();
-        return content.read(offset, count);
+        return MainThread.callOff(() -> content.read(offset, count));
     }
 
     private void checkOpen() {

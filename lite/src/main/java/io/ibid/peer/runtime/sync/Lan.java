@@ -137,6 +137,13 @@ final class Lan {
         wakeUp();
     }
 
+    synchronized void restartDiscovery() {
+        if (phase instanceof Discovering discovering) {
+            discovering.discovery().restart();
+        }
+        wakeUp();
+    }
+
     /** Asks for {@link #reconcile} soon. Takes no lock, so it may be called under any. */
     void wakeUp() {
         if (wakeUps.availablePermits() == 0) {

@@ -10,6 +10,7 @@ import io.ibid.core.mesh.Candidate;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.relay.VersionSigner;
+import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.sync.status.SyncStatus;
@@ -501,6 +502,26 @@ public final class SyncControl {
     public void parametersChanged() {
         onLoop(database::parametersChanged);
         lan.reconcile();
+    }
+
+    /** Sets {@code power_profile}, unless the database is closed. */
+    public synchronized void setBackground(boolean isInBackground) {
+        if (phase != Phase.CLOSED) {
+            database.parameters()
+                    .set(Catalogue.POWER_PROFILE.name(), Value.of(isInBackground ? "BACKGROUND" : "FOREGROUND"));
+            parametersChanged();
+        }
+    }
+
+    /** Dials without backoff, probes the open links, and restarts discovery. No effect while inactive. */
+    public synchronized void reconnect() {
+        if (phase == Phase.ACTIVE) {
+            loop.execute(() -> {
+                database.sync().onNetworkChanged();
+                database.chooser().resetBackoff();
+            });
+            lan.restartDiscovery();
+        }
     }
 
     /** Drops the sync state of a remote peer, as its long absence would. Returns false and does nothing while the peer is connected. */

@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.thread;
 
 import static io.ibid.peer.threshold.SdkThreshold.BORROWED_LOOP_TASKS;
 
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.Threads;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -62,9 +63,9 @@ public final class Loop implements Executor, AutoCloseable {
         }
     }
 
-    /** Runs the task here and now when the loop is idle, else queues it. Not to be called from a task of this loop. */
+    /** Runs the task here and now when the loop is idle, else queues it, as Android's main thread always does. Not to be called from a task of this loop. */
     public void runSoon(Runnable task) {
-        if (!pending.compareAndSet(0, 1)) {
+        if (Host.current().isMainThread() || !pending.compareAndSet(0, 1)) {
             execute(new Soon(task));
             return;
         }

@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,6 +29,8 @@ public final class LoginRenewal {
     private final Supplier<@Nullable Login> current;
     private final Request request;
     private final Semaphore changes = new Semaphore(0);
+    private final AtomicBoolean isRetryDue = new AtomicBoolean();
+    private volatile long intervalMs = INTERVAL_MS;
     private volatile @Nullable Thread thread;
 
     /** Tries to log in, or asks the application to. */
@@ -65,14 +68,27 @@ public final class LoginRenewal {
         changes.release();
     }
 
+    /** Asks, and checks the login's age, only at this interval, to spare a battery; 0 ends that. */
+    public void stretchInterval(long stretchedMs) {
+        intervalMs = Math.max(INTERVAL_MS, stretchedMs);
+    }
+
+    /** Ends the present wait, because a login that has failed may succeed now. */
+    public void retryNow() {
+        if (!isRetryDue.getAndSet(true)) {
+            changes.release();
+        }
+    }
+
     private void run() {
         try {
             long backoffMs = INTERVAL_MS;
             while (thread == Thread.currentThread()) {
+                isRetryDue.set(false);
                 Login login = current.get();
                 if (login == null) {
                     ask(Duration.ZERO);
-                    awaitChange(null, INTERVAL_MS);
+                    awaitChange(null, intervalMs);
                 } else if (login.isHalfOver()) {
                     ask(login.left());
                     backoffMs = LOGIN_RENEWAL_BACKOFF_MS.cap(backoffMs);
@@ -82,7 +98,7 @@ public final class LoginRenewal {
                     backoffMs = INTERVAL_MS;
                     // A wait does not count time in which the machine sleeps, so the login's age is checked
                     // periodically.
-                    awaitChange(login, Math.min(INTERVAL_MS, login.untilHalf().toMillis() + 1));
+                    awaitChange(login, Math.min(intervalMs, login.untilHalf().toMillis() + 1));
                 }
             }
         } catch (InterruptedException stopped) {
@@ -100,7 +116,7 @@ public final class LoginRenewal {
 
     private void awaitChange(@Nullable Login before, long timeoutMs) throws InterruptedException {
         long deadlineNs = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMs);
-        while (Objects.equals(current.get(), before)) {
+        while (Objects.equals(current.get(), before) && !isRetryDue.get()) {
             if (!changes.tryAcquire(deadlineNs - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 return;
             }

@@ -1,0 +1,86 @@
+package io.ibid.peer.platform;
+
+import com.fasterxml.jackson.databind.Module;
+import java.io.File;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/**
+ * The operating system around the application. The defaults are those of a JVM, and {@code ibid-android} installs its own host before the
+ * application's code runs. Thread-safe.
+ */
+public class Host {
+    private static volatile Host current = new Host();
+
+    protected Host() {}
+
+    public static Host current() {
+        return current;
+    }
+
+    public static void install(Host host) {
+        current = host;
+    }
+
+    /** {@code Android}, {@code Linux}, {@code macOS}, {@code Windows} or {@code Generic}. */
+    public String operatingSystem() {
+        if (RuntimePlatform.isAndroid()) {
+            return "Android";
+        }
+        String name = System.getProperty("os.name", "").toLowerCase(Locale.ROOT);
+        return name.startsWith("linux")
+                ? "Linux"
+                : name.startsWith("mac") ? "macOS" : name.startsWith("windows") ? "Windows" : "Generic";
+    }
+
+    /** Null stands for the host name. */
+    public @Nullable String deviceName() {
+        return null;
+    }
+
+    /** The parent of relative persistence directories. Null on Android until its host is installed, because only a Context knows it. */
+    public @Nullable File rootDirectory() {
+        return switch (operatingSystem()) {
+            case "Android" -> null;
+            case "macOS" -> new File(System.getProperty("user.home", "."), "Library/Application Support/Ditto");
+            default -> new File("").getAbsoluteFile();
+        };
+    }
+
+    /** The heap that the memory budget plans with. All databases together keep at most five eighths of it. Read once. */
+    public long budgetedHeapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
+    /** Whether the calling thread must not use the disk or the network; see {@link MainThread}. */
+    public boolean isMainThread() {
+        return false;
+    }
+
+    /** Writes to the system's log, or returns false if there is none. */
+    public boolean tryLog(Level level, String message) {
+        return false;
+    }
+
+    public TlsProvider tls() {
+        return TlsProvider.ofRuntime();
+    }
+
+    /** What Jackson needs here to map the application's classes. */
+    public List<Module> jacksonModules() {
+        return List.of();
+    }
+
+    /** Like the other events, this must not block. */
+    public void onOpened(HostedDatabase database) {}
+
+    /** Sync has started or stopped, or its transport configuration has changed. */
+    public void onSyncChanged(HostedDatabase database) {}
+
+    /** The application reports that the user has granted or denied permissions. */
+    public void onPermissionsChanged() {}
+
+    public void onClosed(HostedDatabase database) {}
+}

@@ -1,0 +1,35 @@
+package io.ibid.peer.platform;
+
+import java.nio.file.Path;
+
+/** An open database, as its {@link Host} sees it. Calls may block, and have no effect once the database is closed. Thread-safe. */
+public interface HostedDatabase {
+    /** How much the host wants a database to spare the battery. */
+    enum PowerState {
+        FOREGROUND(0),
+        BACKGROUND(60_000),
+
+        /** The system withholds the network, as Android's Doze does. */
+        SUSPENDED(15 * 60_000);
+
+        /** The delay that the backoff of dials and logins grows to; 0 for the usual one. */
+        public final long retryIntervalMs;
+
+        PowerState(long retryIntervalMs) {
+            this.retryIntervalMs = retryIntervalMs;
+        }
+    }
+
+    Path directory();
+
+    boolean isSyncActive();
+
+    /** Whether sync is active and mDNS is enabled. */
+    boolean needsMulticast();
+
+    /** A database begins in the foreground. It {@linkplain #reconnect reconnects} when the new state allows more than the old one. */
+    void setPowerState(PowerState state);
+
+    /** Ends the backoff of dials and logins, probes the open links, and restarts discovery, because the network may have changed. */
+    void reconnect();
+}

@@ -1,0 +1,56 @@
+package io.ibid.peer.platform;
+
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the I/O of blocking calls off the {@linkplain Host#isMainThread main thread}, where Android throws at the first socket. The main
+ * thread still waits for the result. Every other thread does the work itself.
+ */
+public final class MainThread {
+    private MainThread() {}
+
+    /** The caller must hold no lock that the work takes. */
+    public static <T extends @Nullable Object> T callOff(Supplier<T> work) {
+        if (!Host.current().isMainThread()) {
+            return work.get();
+        }
+        FutureTask<T> task = new FutureTask<>(work::get);
+        Platform.current().startIo("ibid-for-main", task);
+        boolean wasInterrupted = false;
+        try {
+            while (true) {
+                try {
+                    return task.get();
+                } catch (InterruptedException e) {
+                    wasInterrupted = true;
+                }
+            }
+        } catch (ExecutionException e) {
+            Throwable failure = Objects.requireNonNull(e.getCause());
+            failure.addSuppressed(
+                    new Exception("called on the main thread")); // a crash report needs the caller's stack
+            throw rethrow(failure);
+        } finally {
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    public static void runOff(Runnable work) {
+        callOff(() -> {
+            work.run();
+            return true;
+        });
+    }
+
+    /** The work may run a callback of the application, whose checked exception must arrive unchanged. */
+    @SuppressWarnings("unchecked")
+    private static <E extends Throwable> RuntimeException rethrow(Throwable failure) throws E {
+        throw (E) failure;
+    }
+}
