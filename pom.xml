@@ -76,6 +76,9 @@
     <jspecify>1.0.0</jspecify>
     <junit>6.1.3</junit>
     <kafka>4.4.0</kafka>
+    <kotlin>2.2.21</kotlin>
+    <coroutines>1.10.2</coroutines>
+    <serialization>1.9.0</serialization>
     <logback>1.5.21</logback>
     <lz4>1.10.1</lz4>
     <nullaway>0.14.3</nullaway>
@@ -298,7 +301,7 @@
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
       <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>.mvn/format</module><module>kotlin</module><module>examples</module><module>distribution</module><module>acceptance</module></modules>
+      <modules><module>.mvn/format</module><module>kotlin</module><module>kotlin-sdk</module><module>examples</module><module>distribution</module><module>acceptance</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -353,7 +356,7 @@
     <profile>
       <!-- ./ibid install -->
       <id>libraries</id>
-      <modules><module>kotlin</module><module>rocksdb</module></modules>
+      <modules><module>kotlin</module><module>kotlin-sdk</module><module>rocksdb</module></modules>
       <build>
         <plugins>
           <plugin>

@@ -1,6 +1,7 @@
 package io.ibid;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.transport.login.LoginRejectedException;
 import java.io.Serializable;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,11 @@ public abstract sealed class DittoException extends DittoError {
             return getCode().endsWith("/expiration-handler-missing")
                     ? new AuthenticationExceptionReason.ExpirationHandlerMissing()
                     : new AuthenticationExceptionReason.FailedToAuthenticate();
+        }
+
+        /** Whether the server has answered and rejected the login. Otherwise another attempt with the same token may succeed. */
+        public boolean isRejected() {
+            return getCause() instanceof LoginRejectedException;
         }
     }
 

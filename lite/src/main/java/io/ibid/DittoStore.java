@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -211,6 +212,21 @@ public final class DittoStore implements DittoQueryExecuting {
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithNextSignal listener)
             throws DittoException {
         return observers.addWithSignal(query, arguments, listener);
+    }
+
+    /**
+     * {@link #registerObserver(String, Map, DittoChangeListenerWithNextSignal)} with a handler for failures of the query.
+     *
+     * @param onFailure replaces the log and the default uncaught exception handler, for example when a result exceeds the memory limit. It
+     *     must not throw. The query runs again after the next change
+     */
+    public DittoStoreObserver registerObserver(
+            String query,
+            @Nullable Map<String, ?> arguments,
+            DittoChangeListenerWithNextSignal listener,
+            Consumer<Throwable> onFailure)
+            throws DittoException {
+        return observers.addWithFailures(query, arguments, listener, onFailure);
     }
 
     /** {@link #registerObserver(String, Map, DittoChangeListenerWithDiff)}. */

@@ -6,6 +6,7 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Observer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.sdk.PlainValues;
 import java.util.Collections;
 import java.util.Map;
@@ -13,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The observers of one store: makes each kind of listener out of the one kind that the engine knows. Thread-safe. */
@@ -39,6 +41,27 @@ final class StoreObservers {
             throws DittoException {
         Objects.requireNonNull(listener, "listener");
         return register(query, arguments, (execution, next) -> listener.onChange(DittoQueryResult.of(execution), next));
+    }
+
+    DittoStoreObserver addWithFailures(
+            String query,
+            @Nullable Map<String, ?> arguments,
+            DittoChangeListenerWithNextSignal listener,
+            Consumer<Throwable> onFailure)
+            throws DittoException {
+        Objects.requireNonNull(listener, "listener");
+        Objects.requireNonNull(onFailure, "onFailure");
+        return register(query, arguments, new Observer.Listener() {
+            @Override
+            public void changed(Execution result, Runnable next) throws Exception {
+                listener.onChange(DittoQueryResult.of(result), next);
+            }
+
+            @Override
+            public void failed(String statement, Throwable failure) {
+                onFailure.accept(failure instanceof IbidException known ? DittoException.of(known) : failure);
+            }
+        });
     }
 
     DittoStoreObserver addWithDiff(

@@ -1,0 +1,41 @@
+package io.ibid.kotlin
+
+import io.ibid.kotlin.serialization.argumentsOf
+import io.ibid.kotlin.serialization.plainMapOf
+
+/**
+ * The values of a statement's `:names`: a map with string keys, or a `Dictionary`. A value is null, a boolean, number, string, character,
+ * enum or `ByteArray`, a collection or map, an attachment or its token, a `DittoCborSerializable`, or an object of a `@Serializable` class.
+ *
+ * Every call that takes such a map has an overload for a `@Serializable` object, whose properties are the values.
+ */
+typealias DittoArguments = Map<out Any, Any?>
+
+/** Runs statements: the store, or a transaction. */
+sealed class DittoQueryExecuting {
+    internal abstract suspend fun submit(query: String, arguments: Map<String, Any?>?): io.ibid.DittoQueryResult
+
+    /**
+     * Runs a statement. Statements run in the order of the calls, and on the store they resume once their writes are durable.
+     * Cancellation ends the wait at once, but does not withdraw a statement that was submitted; a transaction does roll back.
+     *
+     * @throws DittoException if the statement fails. It has changed nothing then
+     * @throws IllegalArgumentException for an argument of an unsupported class
+     */
+    suspend fun execute(query: String, arguments: DittoArguments? = null): DittoQueryResult =
+        DittoQueryResult(submit(query, arguments?.let(::plainMapOf)))
+
+    suspend inline fun <reified A : Any> execute(query: String, arguments: A): DittoQueryResult = execute(query, argumentsOf(arguments))
+
+    /** Runs a statement, and returns what [handler] makes of its result. */
+    suspend fun <T> execute(query: String, arguments: DittoArguments? = null, handler: suspend (DittoQueryResult) -> T): T =
+        handler(execute(query, arguments))
+
+    suspend inline fun <reified A : Any, T> execute(query: String, arguments: A, noinline handler: suspend (DittoQueryResult) -> T): T =
+        execute(query, argumentsOf(arguments), handler)
+
+    /** The same as [execute] without a handler. */
+    suspend fun executeRaw(query: String, arguments: DittoArguments? = null): DittoQueryResult = execute(query, arguments)
+
+    suspend inline fun <reified A : Any> executeRaw(query: String, arguments: A): DittoQueryResult = execute(query, argumentsOf(arguments))
+}

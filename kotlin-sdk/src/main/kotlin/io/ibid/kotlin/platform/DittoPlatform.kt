@@ -1,0 +1,19 @@
+package io.ibid.kotlin.platform
+
+import kotlinx.coroutines.CoroutineDispatcher
+import kotlinx.coroutines.Dispatchers
+
+/** What `ibid-android` changes about the SDK. The defaults are those of a JVM. Applications do not use this. */
+interface DittoPlatform {
+    /** Whether the calling thread must stay free of disk and network work. */
+    val isMainThread: Boolean get() = false
+
+    /** Runs the application's handlers, unless it gives a scope of its own. */
+    val dispatcher: CoroutineDispatcher get() = Dispatchers.Default
+
+    companion object {
+        @Volatile
+        @JvmStatic
+        var current: DittoPlatform = object : DittoPlatform {}
+    }
+}

@@ -1,0 +1,60 @@
+package io.ibid.kotlin.serialization
+
+import io.ibid.kotlin.DittoAttachment
+import io.ibid.kotlin.DittoAttachmentToken
+import io.ibid.kotlin.exceptionOf
+
+// A plain value is what the Java SDK takes and gives: null, Boolean, Long, Double, String, ByteArray, List, or Map with string keys.
+
+/** Stops a cycle before the stack overflows. The store's own limit is lower. */
+private const val MAX_DEPTH = 256
+
+/** A plain copy of an application's value. The application may change the original while a statement is queued. */
+internal fun plainOf(value: Any?, depth: Int = 0): Any? {
+    require(depth <= MAX_DEPTH) { "Cannot store a value that contains itself or has more than $MAX_DEPTH levels" }
+    return when (value) {
+        null, is Boolean, is Long, is String -> value
+        is Byte, is Short, is Int -> (value as Number).toLong()
+        is UByte, is UShort, is UInt, is ULong -> value.toString().toLongOrNull() ?: throw unstorable(value)
+        is Float, is Double -> (value as Number).toDouble().takeIf { it.isFinite() } ?: throw unstorable(value)
+        is Char, is CharSequence -> value.toString()
+        is ByteArray -> value.clone()
+        is DittoAttachment -> value.token.plain
+        is DittoAttachmentToken -> value.plain
+        is Map<*, *> -> plainMapOf(value, depth)
+        is Collection<*> -> value.map { plainOf(it, depth + 1) }
+        is Array<*> -> value.map { plainOf(it, depth + 1) }
+        is DittoCborSerializable.Tagged -> throw unstorable(value)
+        is DittoValue -> plainOf(value.content, depth)
+        else -> encodeByClass(value)
+    }
+}
+
+internal fun plainMapOf(map: Map<*, *>, depth: Int = 0): Map<String, Any?> = map.entries.associate { (key, value) ->
+    val name = plainOf(key, depth + 1)
+    require(name is String) { "The keys of a map must be strings, but $key is not" }
+    name to plainOf(value, depth + 1)
+}
+
+internal fun unstorable(value: Any) =
+    exceptionOf("query/arguments-invalid", "Cannot store $value: documents hold finite numbers, signed 64-bit integers, and no CBOR tags")
+
+internal fun cborOf(plain: Any?): DittoCborSerializable = when (plain) {
+    null -> DittoCborSerializable.NullValue()
+    is Boolean -> DittoCborSerializable.BooleanValue(plain)
+    is Long -> if (plain < 0) DittoCborSerializable.NegativeInteger(plain) else DittoCborSerializable.UnsignedInteger(plain.toULong())
+    is Double -> DittoCborSerializable.DoubleValue(plain)
+    is String -> DittoCborSerializable.Utf8String(plain)
+    is ByteArray -> DittoCborSerializable.ByteString(plain)
+    is List<*> -> DittoCborSerializable.ArrayValue(plain.map(::cborOf))
+    else -> DittoCborSerializable.Dictionary((plain as Map<*, *>).entries.associate { cborOf(it.key) to cborOf(it.value) })
+}
+
+internal fun jsonOf(plain: Any?): DittoJsonSerializable = when (plain) {
+    null -> DittoJsonSerializable.NullValue()
+    is String -> DittoJsonSerializable.StringValue(plain)
+    is ByteArray -> throw IllegalArgumentException("JSON cannot hold a ByteArray; encode it as a string")
+    is List<*> -> DittoJsonSerializable.ArrayValue(plain.map(::jsonOf))
+    is Map<*, *> -> DittoJsonSerializable.ObjectValue(plain.entries.associate { it.key as String to jsonOf(it.value) })
+    else -> DittoJsonSerializable.PrimitiveValue(plain)
+}
