@@ -42,6 +42,8 @@
     <!-- The address of the public repository. Ibid has none yet, and the profile `central` refuses to publish without one. -->
     <ibid.url/>
 
+    <android.oldest>8.0.0_r4-robolectric-r1</android.oldest>
+    <android.newest>17-robolectric-16653203</android.newest>
     <animal-sniffer>1.28</animal-sniffer>
     <archunit>1.5.0</archunit>
     <asm>9.10.1</asm>
@@ -51,6 +53,7 @@
     <axe>4.11.1</axe>
     <bouncycastle>1.84</bouncycastle>
     <conscrypt>2.9.0</conscrypt>
+    <conscrypt.android>2.7.0</conscrypt.android>
     <mock-oauth2>6.0.2</mock-oauth2>
     <networknt>2.0.8</networknt>
     <nimbus>10.6</nimbus>
@@ -66,6 +69,7 @@
     <httpcore>4.4.16</httpcore>
     <httpmime>4.5.14</httpmime>
     <jackson>2.20.1</jackson>
+    <jackson.android-record>2.19.4</jackson.android-record>
     <jackson.annotations>2.22</jackson.annotations>
     <jakarta.annotation>3.0.0</jakarta.annotation>
     <jazzer>0.30.0</jazzer>
@@ -86,6 +90,8 @@
     <palantir>2.103.0</palantir>
     <picocli>4.7.7</picocli>
     <re2j>1.8</re2j>
+    <robolectric>4.18.1</robolectric>
+    <robolectric.instrumentation>i7</robolectric.instrumentation>
     <rocksdb>11.8.1</rocksdb>
     <selenium>4.53.0</selenium>
     <slf4j>2.0.17</slf4j>
@@ -192,6 +198,7 @@
     <directory>${project.basedir}/${ibid.target}</directory>
     <pluginManagement>
       <plugins>
+        <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.8.0</version></plugin>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.16.0</version></plugin>
@@ -301,7 +308,7 @@
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
       <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>.mvn/format</module><module>kotlin</module><module>kotlin-sdk</module><module>examples</module><module>distribution</module><module>acceptance</module></modules>
+      <modules><module>.mvn/format</module><module>kotlin</module><module>kotlin-sdk</module><module>android</module><module>examples</module><module>distribution</module><module>acceptance</module></modules>
       <build>
         <plugins>
           <plugin>
@@ -356,7 +363,7 @@
     <profile>
       <!-- ./ibid install -->
       <id>libraries</id>
-      <modules><module>kotlin</module><module>kotlin-sdk</module><module>rocksdb</module></modules>
+      <modules><module>kotlin</module><module>kotlin-sdk</module><module>android</module><module>rocksdb</module></modules>
       <build>
         <plugins>
           <plugin>

@@ -1,0 +1,51 @@
+package io.ibid.android
+
+import android.content.Context
+import android.net.ConnectivityManager
+import android.net.LinkProperties
+import android.net.Network
+import android.net.NetworkRequest
+import java.net.InetAddress
+
+/** Reports when a network comes, goes, changes its addresses or becomes the default. The supervisor's worker only. */
+internal class NetworkMonitor(private val context: Context, private val onChange: () -> Unit) {
+    private val connectivity by lazy { context.getSystemService(ConnectivityManager::class.java) }
+    private var ofDefault: Callback? = null
+
+    /** A Wi-Fi without Internet carries the mesh, and may never be the default. */
+    private var ofAll: Callback? = null
+
+    fun setEnabled(enabled: Boolean) {
+        if (enabled) {
+            ofDefault = ofDefault ?: Callback().also { connectivity.registerDefaultNetworkCallback(it) }
+            ofAll = ofAll ?: Callback().also { connectivity.registerNetworkCallback(NetworkRequest.Builder().build(), it) }
+        } else {
+            listOfNotNull(ofDefault, ofAll).forEach { connectivity.unregisterNetworkCallback(it) }
+            ofDefault = null
+            ofAll = null
+        }
+    }
+
+    /** Android calls it on one thread. */
+    private inner class Callback : ConnectivityManager.NetworkCallback() {
+        private val addresses = mutableMapOf<Network, Set<InetAddress>>()
+
+        override fun onAvailable(network: Network) = onChange()
+
+        override fun onLost(network: Network) {
+            addresses -= network
+            onChange()
+        }
+
+        override fun onLinkPropertiesChanged(network: Network, properties: LinkProperties) {
+            val now = properties.linkAddresses.mapTo(HashSet()) { it.address }
+            if (addresses.put(network, now) != now) onChange()
+        }
+
+        /** Overrides a method of API 29, which reports Data Saver and the limits on apps in the background. */
+        @Suppress("unused")
+        fun onBlockedStatusChanged(network: Network, isBlocked: Boolean) {
+            if (!isBlocked) onAvailable(network)
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.ibid.android
+
+import android.app.Application
+import android.app.Service
+import android.content.ComponentCallbacks2
+import android.content.pm.ApplicationInfo
+import android.content.res.Configuration
+import io.ibid.peer.engine.ProcessMemory
+import io.ibid.peer.platform.HostedDatabase
+import io.ibid.peer.platform.HostedDatabase.PowerState
+import io.ibid.peer.platform.Platform
+import java.util.concurrent.atomic.AtomicBoolean
+
+/**
+ * Keeps the open databases in step with the device. Whatever changes, [reconcile] compares what should run with what does. Any thread
+ * reports events without blocking; one worker thread owns the state.
+ */
+internal class Supervisor(private val application: Application) {
+    private val worker = Platform.current().newIoExecutor("ibid-android", 1)
+    private val isReconcileDue = AtomicBoolean()
+    private val isReconnectDue = AtomicBoolean()
+    private val databases = mutableSetOf<HostedDatabase>()
+    private val activities = VisibleActivities(::reconcileSoon)
+    private val doze = DozeMonitor(application, ::reconcileSoon)
+    private val networks = NetworkMonitor(application, ::reconnectSoon)
+    private val lan = LanAccess(application)
+    private val service = ForegroundServiceControl(application)
+
+    init {
+        application.registerActivityLifecycleCallbacks(activities)
+        application.registerComponentCallbacks(MemoryCallbacks())
+    }
+
+    fun add(database: HostedDatabase) = submit {
+        databases += database
+        reconcileSoon()
+        warnIfBackedUp(database)
+    }
+
+    fun remove(database: HostedDatabase) = submit {
+        databases -= database
+        reconcileSoon()
+    }
+
+    fun onServiceStarted(started: Service) = submit {
+        service.onStarted(started)
+        reconcileSoon()
+    }
+
+    fun onServiceDestroyed() = submit {
+        service.onDestroyed()
+        reconcileSoon()
+    }
+
+    fun reconnectSoon() {
+        isReconnectDue.set(true)
+        reconcileSoon()
+    }
+
+    fun reconcileSoon() {
+        if (!isReconcileDue.getAndSet(true)) submit(::reconcile)
+    }
+
+    fun submit(task: () -> Unit) = worker.execute { attempt("Following the device's state", task) }
+
+    private fun reconcile() {
+        isReconcileDue.set(false)
+        val reconnects = isReconnectDue.getAndSet(false)
+        val isSyncing = databases.any { it.isSyncActive }
+        attempt("Watching the networks") { networks.setEnabled(isSyncing) }
+        attempt("Watching for Doze") { doze.setEnabled(isSyncing) }
+        attempt("Starting the foreground service") { service.reconcile(isSyncing, activities.appearances) }
+        val power = when {
+            activities.isAnyVisible -> PowerState.FOREGROUND
+            isSyncing && doze.withholdsNetwork && !service.isRunning -> PowerState.SUSPENDED
+            else -> PowerState.BACKGROUND
+        }
+        attempt("Taking the multicast lock") { lan.setNeeded(power != PowerState.SUSPENDED && databases.any { it.needsMulticast() }) }
+        for (database in databases) {
+            database.setPowerState(power)
+            if (reconnects) database.reconnect()
+        }
+    }
+
+    /** A system service may refuse a call. An uncaught exception would end the app, which can sync without any of them. */
+    private fun attempt(operation: String, task: () -> Unit) {
+        try {
+            task()
+        } catch (e: RuntimeException) {
+            log.warn("{} failed, and will be retried when the app is next shown", operation, e)
+        }
+    }
+
+    private fun warnIfBackedUp(database: HostedDatabase) {
+        val allowsBackup = application.applicationInfo.flags and ApplicationInfo.FLAG_ALLOW_BACKUP != 0
+        val folder = database.directory().toFile()
+        if (allowsBackup && listOf(application.noBackupFilesDir, application.cacheDir).none { folder.startsWith(it) }) {
+            log.warn(
+                "Android may back up {}, and a restored copy would be a second device with the same key. " +
+                    "Use a relative persistenceDirectory, or exclude this one in the app's backup rules",
+                folder,
+            )
+        }
+    }
+
+    private inner class MemoryCallbacks : ComponentCallbacks2 {
+        override fun onTrimMemory(level: Int) = onLowMemory()
+
+        override fun onLowMemory() = submit { ProcessMemory.BUDGET.emptyCaches() }
+
+        override fun onConfigurationChanged(configuration: Configuration) = Unit
+    }
+}

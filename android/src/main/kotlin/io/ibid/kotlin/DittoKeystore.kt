@@ -1,0 +1,19 @@
+package io.ibid.kotlin
+
+import io.ibid.DittoKeystore as JavaKeystore
+
+/** Encryption keys that Android's Keystore guards: `DittoConfig(id, connect, encryptionKey = DittoKeystore.encryptionKey())`. */
+object DittoKeystore {
+    /**
+     * This installation's key of that name. It is read, or created, while a database opens with it. Opening throws an `EncryptionException`
+     * if the key is lost, and a `StoreException` if the Keystore or the disk fails for now.
+     */
+    @JvmStatic
+    @JvmOverloads
+    fun encryptionKey(name: String = JavaKeystore.DEFAULT_NAME) = DittoEncryptionKey.deferred { JavaKeystore.keyBytes(name) }
+
+    /** Deletes a key, if it exists. The databases that it encrypts can never be opened again. Blocks. */
+    @JvmStatic
+    @JvmOverloads
+    fun deleteKey(name: String = JavaKeystore.DEFAULT_NAME) = JavaKeystore.deleteKey(name)
+}

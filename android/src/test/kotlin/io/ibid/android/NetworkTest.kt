@@ -1,0 +1,120 @@
+package io.ibid.android
+
+import android.net.ConnectivityManager
+import android.os.Build
+import io.ibid.DittoConfig
+import io.ibid.DittoLogLevel
+import io.ibid.DittoLogger
+import io.ibid.kotlin.transports.DittoSyncPermissions
+import io.ibid.peer.platform.Platform
+import io.ibid.peer.platform.TlsProvider
+import io.ibid.transports.DittoTransportConfig
+import org.assertj.core.api.Assertions.assertThat
+import org.junit.Test
+import org.robolectric.shadow.api.Shadow
+import org.robolectric.shadows.ShadowConnectivityManager
+import org.robolectric.shadows.ShadowNetwork
+import java.net.InetAddress
+import java.net.ServerSocket
+import java.util.concurrent.CompletableFuture
+import java.util.concurrent.atomic.AtomicInteger
+
+class NetworkTest : AndroidFixture() {
+    private val connectivity: ShadowConnectivityManager = Shadow.extract(app.getSystemService(ConnectivityManager::class.java))
+
+    private fun changeNetwork() = connectivity.networkCallbacks.first().onAvailable(ShadowNetwork.newInstance(7))
+
+    @Test
+    fun two_devices_find_each_other_and_sync_over_tls_under_one_multicast_lock() {
+        assertThat(Platform.current().tls()).isEqualTo(if (Build.VERSION.SDK_INT < 29) TlsProvider.CONSCRYPT else TlsProvider.SYSTEM)
+        val (one, other) = listOf(open("one"), open("other")).onEach { it.startSync() }
+        other.sync.registerSubscription("SELECT * FROM notes")
+        one.json("INSERT INTO notes DOCUMENTS ({'_id': 'hello'})")
+        waitUntil { "hello" in other.json("SELECT * FROM notes") }
+        waitUntil { other.presence.graph.remotePeers.any { it.os == "Android" && it.deviceName == Build.MODEL } }
+
+        one.close()
+        settle()
+        assertThat(multicastLocks).isOne()
+        other.transportConfig = DittoTransportConfig()
+        settle()
+        assertThat(multicastLocks).isZero()
+        other.stopSync()
+        settle()
+        assertThat(connectivity.networkCallbacks).isEmpty()
+        assertThat(shadowApp.registeredReceivers).noneMatch { it.broadcastReceiver is DozeMonitor }
+    }
+
+    @Test
+    fun the_power_profile_follows_the_screen_unless_the_app_configures_it() {
+        val ditto = open().apply { startSync() }
+        val pinned = open("pinned") { systemParameters(mapOf("POWER_PROFILE" to "FOREGROUND")) }
+        val activity = showActivity()
+        assertThat(ditto.json("SHOW power_profile")).contains("FOREGROUND")
+        activity.stop()
+        settle()
+        assertThat(ditto.json("SHOW power_profile")).contains("BACKGROUND")
+        assertThat(pinned.json("SHOW power_profile")).contains("FOREGROUND")
+        assertThat(multicastLocks).isOne()
+        setDoze(true)
+        assertThat(multicastLocks).isZero()
+        setDoze(false)
+        assertThat(multicastLocks).isOne()
+    }
+
+    /** In Doze the next login is due long after the deadline of a wait. */
+    @Test
+    fun a_new_network_and_the_end_of_doze_retry_the_login_at_once() {
+        ServerSocket(0, 1, InetAddress.getLoopbackAddress()).use { server ->
+            val ditto = open { connect(DittoConfig.Connect.Server("http://127.0.0.1:${server.localPort}")) }
+            val requests = AtomicInteger()
+            ditto.auth!!.setExpirationHandler { _, _ -> CompletableFuture.runAsync { requests.incrementAndGet() } }
+            setDoze(true)
+            ditto.startSync()
+            waitUntil { requests.get() > 0 }
+            settle()
+            for (event in listOf(::changeNetwork, ::changeNetwork, ditto::refreshPermissions, { setDoze(false) })) {
+                val before = requests.get()
+                event()
+                waitUntil { requests.get() > before }
+            }
+        }
+    }
+
+    @Test
+    fun a_new_network_cuts_the_backoff_of_a_dial_short_and_restarts_discovery() {
+        DittoLogger.setMinimumLogLevel(DittoLogLevel.DEBUG)
+        try {
+            val closedPort = ServerSocket(0, 1, InetAddress.getLoopbackAddress()).use { it.localPort }
+            val ditto = open()
+            ditto.transportConfig = ditto.transportConfig.apply { connect.tcpServers.add("127.0.0.1:$closedPort") }
+            ditto.startSync()
+            settle()
+            waitUntil { "Dialing -> BackingOff" in logcat() && "Discovery starts" in logcat() }
+            waitUntil {
+                changeNetwork()
+                "BackingOff -> BackingOff" in logcat() && logcat().split("Discovery starts").size > 2
+            }
+        } finally {
+            DittoLogger.setMinimumLogLevel(DittoLogLevel.INFO)
+        }
+    }
+
+    @Test
+    fun a_denied_permission_is_named_and_takes_effect_once_granted() {
+        val name = if (Build.VERSION.SDK_INT == NEWEST_API) "ACCESS_LOCAL_NETWORK" else "CHANGE_WIFI_MULTICAST_STATE"
+        val permission = "android.permission.$name"
+        shadowApp.denyPermissions(permission, "android.permission.ACCESS_LOCAL_NETWORK")
+        assertThat(DittoSyncPermissions(app).missingPermissions()).containsExactly(permission)
+        val ditto = open().apply { startSync() }
+        showActivity()
+        assertThat(logcat()).containsOnlyOnce(permission)
+        assertThat(multicastLocks).isZero()
+        shadowApp.grantPermissions(permission)
+        ditto.refreshPermissions()
+        settle()
+        assertThat(multicastLocks).isOne()
+        app.applicationInfo.targetSdkVersion = 36
+        assertThat(DittoSyncPermissions(app).requiredPermissions()).noneMatch { "LOCAL_NETWORK" in it }
+    }
+}
