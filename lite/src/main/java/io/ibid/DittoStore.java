@@ -98,7 +98,7 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Runs a statement.
+     * Runs a statement. Cancelling the stage's future stops a SELECT, and no other statement.
      *
      * @param query DQL, with {@code :name} in place of values
      * @param arguments the values by parameter name, without the colon; null or an empty map for none. A value is null, a string, a number,

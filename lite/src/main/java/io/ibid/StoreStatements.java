@@ -7,6 +7,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.sdk.PlainValues;
@@ -19,7 +20,9 @@ import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +57,24 @@ final class StoreStatements {
                 return then.apply(run(query, arguments));
             });
         }
+        if (beginsWith(query, "SELECT")) {
+            return submitSelect(query, arguments, then);
+        }
         return beginsWith(query, "INSERT", "UPDATE", "DELETE", "EVICT")
                 ? stages.<Execution, R>submitAhead(
                         ended -> begin(query, arguments, ended), execution -> then.apply(closed(query, execution)))
                 : stages.submit(() -> run(query, arguments), then);
+    }
+
+    /** Cancelling the future stops the query, so that it does not delay the statements behind it. */
+    private <R> CompletableFuture<R> submitSelect(
+            String query, @Nullable Map<String, ?> arguments, Stages.Continuation<DittoQueryResult, R> then) {
+        AtomicReference<BooleanSupplier> isCancelled = new AtomicReference<>(() -> false);
+        ExecuteOptions options = new ExecuteOptions(
+                null, 0, () -> Objects.requireNonNull(isCancelled.get()).getAsBoolean(), Caller.SDK);
+        CompletableFuture<R> stage = stages.submit(() -> runHere(query, arguments, options), then);
+        isCancelled.set(stage::isCancelled);
+        return stage;
     }
 
     /** Does long work on a thread of its own, which belongs to the transaction that the calling thread belongs to. */
@@ -117,11 +134,11 @@ final class StoreStatements {
 
     /** Blocks the calling thread. */
     DittoQueryResult run(String query, @Nullable Map<String, ?> arguments) throws DittoException {
-        return MainThread.callOff(() -> runHere(query, arguments));
+        return MainThread.callOff(() -> runHere(query, arguments, ExecuteOptions.STANDARD));
     }
 
-    private DittoQueryResult runHere(String query, @Nullable Map<String, ?> arguments) {
-        try (Execution execution = database.execute(query, PlainValues.arguments(arguments), ExecuteOptions.STANDARD)) {
+    private DittoQueryResult runHere(String query, @Nullable Map<String, ?> arguments, ExecuteOptions options) {
+        try (Execution execution = database.execute(query, PlainValues.arguments(arguments), options)) {
             return result(query, execution);
         } catch (IbidException e) {
             throw DittoException.of(e);
