@@ -83,6 +83,7 @@
     <kotlin>2.2.21</kotlin>
     <coroutines>1.10.2</coroutines>
     <serialization>1.9.0</serialization>
+    <ktlint>1.8.0</ktlint>
     <logback>1.5.21</logback>
     <lz4>1.10.1</lz4>
     <nullaway>0.14.3</nullaway>

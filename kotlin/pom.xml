@@ -75,8 +75,8 @@
                 <goals><goal>jar</goal></goals>
                 <configuration>
                   <classifier>javadoc</classifier>
-                  <classesDirectory>${project.basedir}/../docs/guide</classesDirectory>
-                  <includes><include>kotlin.md</include></includes>
+                  <classesDirectory>${project.basedir}/../docs/reference</classesDirectory>
+                  <includes><include>kotlin-extensions.md</include></includes>
                 </configuration>
               </execution>
             </executions>

@@ -25,6 +25,14 @@
             <includes><include>*/src/**/*.java</include><include>examples/**/*.java</include></includes>
             <palantirJavaFormat><version>${palantir}</version></palantirJavaFormat>
           </java>
+          <kotlin>
+            <includes><include>*/src/**/*.kt</include><include>examples/**/*.kt</include><include>examples/**/*.kts</include></includes>
+            <excludes><exclude>**/target/**</exclude><exclude>**/build/**</exclude></excludes>
+            <ktlint>
+              <version>${ktlint}</version>
+              <editorConfigPath>${maven.multiModuleProjectDirectory}/.editorconfig</editorConfigPath>
+            </ktlint>
+          </kotlin>
         </configuration>
         <executions>
           <execution><goals><goal>check</goal></goals></execution>

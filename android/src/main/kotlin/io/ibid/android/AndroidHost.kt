@@ -14,10 +14,10 @@ import io.ibid.peer.platform.Host
 import io.ibid.peer.platform.HostedDatabase
 import io.ibid.peer.platform.MainThread
 import io.ibid.peer.platform.TlsProvider
+import java.io.File
 import kotlinx.coroutines.android.asCoroutineDispatcher
 import org.slf4j.Logger
 import org.slf4j.event.Level
-import java.io.File
 
 internal val log: Logger = Logs.of("io.ibid.android")
 

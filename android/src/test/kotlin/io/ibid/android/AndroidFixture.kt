@@ -9,6 +9,11 @@ import io.ibid.Ditto
 import io.ibid.DittoConfig
 import io.ibid.kotlin.transports.DittoSyncPermissions
 import io.ibid.testkit.Wait
+import java.security.KeyPairGenerator
+import java.security.Security
+import java.util.Base64
+import java.util.concurrent.CompletableFuture
+import java.util.concurrent.TimeUnit
 import org.junit.After
 import org.junit.Before
 import org.junit.runner.RunWith
@@ -23,11 +28,6 @@ import org.robolectric.shadows.ShadowLog
 import org.robolectric.shadows.ShadowLooper
 import org.robolectric.shadows.ShadowPowerManager
 import org.robolectric.shadows.ShadowWifiManager
-import java.security.KeyPairGenerator
-import java.security.Security
-import java.util.Base64
-import java.util.concurrent.CompletableFuture
-import java.util.concurrent.TimeUnit
 
 const val NEWEST_API = 37
 

@@ -8,10 +8,10 @@ import io.ibid.core.memory.MemoryUse
 import io.ibid.kotlin.transports.DittoSyncPermissions
 import io.ibid.peer.engine.ProcessMemory
 import io.ibid.serialization.DittoCborSerializable
+import java.io.File
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.Test
 import org.robolectric.shadows.ShadowLog
-import java.io.File
 
 class HostTest : AndroidFixture() {
     @Test

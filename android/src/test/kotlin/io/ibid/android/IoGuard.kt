@@ -44,7 +44,9 @@ object IoGuard {
         }
     }
 
-    private class Recorder(handler: Thread.UncaughtExceptionHandler) : Thread.UncaughtExceptionHandler by handler, Runnable {
+    private class Recorder(handler: Thread.UncaughtExceptionHandler) :
+        Thread.UncaughtExceptionHandler by handler,
+        Runnable {
         val calls = ArrayList<Throwable>()
 
         override fun run() {

@@ -3,13 +3,13 @@ package io.ibid.android
 import io.ibid.DittoException
 import io.ibid.DittoFactory
 import io.ibid.DittoKeystore
-import org.assertj.core.api.Assertions.assertThat
-import org.junit.Assert.assertThrows
-import org.junit.Test
 import java.io.File
 import java.util.Base64
 import java.util.concurrent.FutureTask
 import javax.crypto.spec.SecretKeySpec
+import org.assertj.core.api.Assertions.assertThat
+import org.junit.Assert.assertThrows
+import org.junit.Test
 
 class KeystoreTest : AndroidFixture() {
     private val file = File(app.noBackupFilesDir, "ibid_keys/default.key")

@@ -6,14 +6,14 @@ import io.ibid.DittoFactory
 import io.ibid.DittoKeystore
 import io.ibid.DittoLogger
 import io.ibid.transports.DittoTransportConfig
-import org.assertj.core.api.Assertions.assertThat
-import org.junit.Assert.assertThrows
-import org.junit.Test
 import java.io.File
 import java.net.InetAddress
 import java.net.ServerSocket
 import java.nio.file.Files
 import java.util.concurrent.CompletableFuture
+import org.assertj.core.api.Assertions.assertThat
+import org.junit.Assert.assertThrows
+import org.junit.Test
 
 class MainThreadTest : AndroidFixture() {
     private val photo = File(app.cacheDir, "photo").apply { writeBytes(ByteArray(300_000)) }

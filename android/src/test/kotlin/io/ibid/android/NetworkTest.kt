@@ -9,15 +9,15 @@ import io.ibid.kotlin.transports.DittoSyncPermissions
 import io.ibid.peer.platform.Platform
 import io.ibid.peer.platform.TlsProvider
 import io.ibid.transports.DittoTransportConfig
+import java.net.InetAddress
+import java.net.ServerSocket
+import java.util.concurrent.CompletableFuture
+import java.util.concurrent.atomic.AtomicInteger
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.Test
 import org.robolectric.shadow.api.Shadow
 import org.robolectric.shadows.ShadowConnectivityManager
 import org.robolectric.shadows.ShadowNetwork
-import java.net.InetAddress
-import java.net.ServerSocket
-import java.util.concurrent.CompletableFuture
-import java.util.concurrent.atomic.AtomicInteger
 
 class NetworkTest : AndroidFixture() {
     private val connectivity: ShadowConnectivityManager = Shadow.extract(app.getSystemService(ConnectivityManager::class.java))

@@ -1,6 +1,5 @@
 package io.ibid.kotlin
 
-import io.ibid.kotlin.platform.DittoPlatform
 import java.util.concurrent.CompletableFuture
 import java.util.concurrent.CompletionStage
 import java.util.concurrent.ConcurrentHashMap
@@ -51,7 +50,7 @@ internal class Bridge(val ditto: io.ibid.Ditto, dispatcher: CoroutineContext) {
     fun checkOpen() = check(!isClosed) { closedMessage }
 
     /** Submits a call and suspends for its result. If the caller is cancelled meanwhile, [abandon] gets the call's future. */
-    suspend fun <T> await(abandon: (CompletableFuture<T>) -> Unit = {}, call: () -> CompletionStage<T>): T {
+    suspend fun <T> await(abandon: (CompletableFuture<T>) -> Unit = { it.cancel(false) }, call: () -> CompletionStage<T>): T {
         val context = currentCoroutineContext()
         context.ensureActive()
         if (isClosed) throw DittoException.FatalException("store/closed", closedMessage)

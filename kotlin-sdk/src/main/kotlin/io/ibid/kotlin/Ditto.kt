@@ -1,7 +1,7 @@
 package io.ibid.kotlin
 
-import io.ibid.kotlin.transports.UnsupportedSettings
 import io.ibid.kotlin.transports.DittoTransportConfig
+import io.ibid.kotlin.transports.UnsupportedSettings
 import io.ibid.kotlin.transports.toJavaConfig
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.SharedFlow
@@ -46,11 +46,11 @@ class Ditto internal constructor(val config: DittoConfig, private val bridge: Br
     var transportConfig: DittoTransportConfig = DittoTransportConfig.STANDARD
         set(config) {
             bridge.checkOpen()
-            val converted = translating { config.toJavaConfig() }
+            translating { config.toJavaConfig() } // rejects invalid values while the caller can still catch that
             field = config
             unsupportedSettings.warnOf(config)
             bridge.command("Configuring the transports") {
-                synchronized(transportLock) { if (field === config) javaInstance.transportConfig = converted }
+                synchronized(transportLock) { javaInstance.transportConfig = field.toJavaConfig() }
             }
         }
 

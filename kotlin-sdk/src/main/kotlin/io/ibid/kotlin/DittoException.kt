@@ -28,8 +28,12 @@ sealed class DittoException(val code: String, message: String?, cause: Throwable
     }
 
     /** A login has failed, or cannot be made. [clientInfoJson] is what the provider has sent with its rejection. */
-    class AuthenticationException internal constructor(code: String, message: String?, cause: Throwable? = null, val clientInfoJson: String? = null) :
-        DittoException(code, message, cause) {
+    class AuthenticationException internal constructor(
+        code: String,
+        message: String?,
+        cause: Throwable? = null,
+        val clientInfoJson: String? = null,
+    ) : DittoException(code, message, cause) {
         val reason: AuthenticationExceptionReason
             get() = when (code) {
                 "authentication/expiration-handler-missing" -> AuthenticationExceptionReason.ExpirationHandlerMissing
@@ -40,7 +44,8 @@ sealed class DittoException(val code: String, message: String?, cause: Throwable
         val failureCode: AuthenticationFailureCode?
             get() = when {
                 reason == AuthenticationExceptionReason.ExpirationHandlerMissing -> null
-                (cause as? io.ibid.DittoException.AuthenticationException)?.isRejected == true -> AuthenticationFailureCode.CredentialsRejected
+                (cause as? io.ibid.DittoException.AuthenticationException)?.isRejected == true ->
+                    AuthenticationFailureCode.CredentialsRejected
                 else -> AuthenticationFailureCode.RetryableOrUnknown
             }
     }
@@ -244,6 +249,10 @@ sealed class DittoException(val code: String, message: String?, cause: Throwable
     /** This build lacks the feature. */
     class UnsupportedException internal constructor(code: String, message: String?, cause: Throwable? = null) :
         DittoException(code, message, cause)
+
+    /** Programs written for Ditto catch this. Ibid has no native core, and never throws it. */
+    class DittoPanicException private constructor(val nativeCrashMessage: String, val nativeCrashStackTrace: String) :
+        DittoException("internal/panic", nativeCrashMessage, null)
 
     /** Any other failure. */
     class UnknownException internal constructor(code: String, message: String?, cause: Throwable? = null) :

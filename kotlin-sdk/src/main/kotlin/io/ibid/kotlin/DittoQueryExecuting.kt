@@ -17,7 +17,7 @@ sealed class DittoQueryExecuting {
 
     /**
      * Runs a statement. Statements run in the order of the calls, and on the store they resume once their writes are durable.
-     * Cancellation ends the wait at once, but does not withdraw a statement that was submitted; a transaction does roll back.
+     * Cancellation resumes the caller at once. On the store it stops a SELECT, while a write that was submitted still commits.
      *
      * @throws DittoException if the statement fails. It has changed nothing then
      * @throws IllegalArgumentException for an argument of an unsupported class
@@ -25,17 +25,17 @@ sealed class DittoQueryExecuting {
     suspend fun execute(query: String, arguments: DittoArguments? = null): DittoQueryResult =
         DittoQueryResult(submit(query, arguments?.let(::plainMapOf)))
 
-    suspend inline fun <reified A : Any> execute(query: String, arguments: A): DittoQueryResult = execute(query, argumentsOf(arguments))
+    suspend inline fun <reified A> execute(query: String, arguments: A): DittoQueryResult = execute(query, argumentsOf(arguments))
 
     /** Runs a statement, and returns what [handler] makes of its result. */
     suspend fun <T> execute(query: String, arguments: DittoArguments? = null, handler: suspend (DittoQueryResult) -> T): T =
         handler(execute(query, arguments))
 
-    suspend inline fun <reified A : Any, T> execute(query: String, arguments: A, noinline handler: suspend (DittoQueryResult) -> T): T =
+    suspend inline fun <reified A, T> execute(query: String, arguments: A, noinline handler: suspend (DittoQueryResult) -> T): T =
         execute(query, argumentsOf(arguments), handler)
 
     /** The same as [execute] without a handler. */
     suspend fun executeRaw(query: String, arguments: DittoArguments? = null): DittoQueryResult = execute(query, arguments)
 
-    suspend inline fun <reified A : Any> executeRaw(query: String, arguments: A): DittoQueryResult = execute(query, argumentsOf(arguments))
+    suspend inline fun <reified A> executeRaw(query: String, arguments: A): DittoQueryResult = execute(query, argumentsOf(arguments))
 }

@@ -1,8 +1,8 @@
 package io.ibid.kotlin
 
-import io.ibid.kotlin.serialization.decodePlain
 import io.ibid.kotlin.serialization.DittoCborSerializable
 import io.ibid.kotlin.serialization.cborOf
+import io.ibid.kotlin.serialization.decodePlain
 import kotlinx.serialization.DeserializationStrategy
 import kotlinx.serialization.serializer
 

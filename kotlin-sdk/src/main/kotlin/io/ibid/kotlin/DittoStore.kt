@@ -63,13 +63,13 @@ class DittoStore internal constructor(private val bridge: Bridge) : DittoQueryEx
         eventHandler: suspend (DittoQueryResult, DittoDiff) -> Unit,
     ): DittoStoreObserver = registerObserver(query, arguments, withDiff(eventHandler))
 
-    inline fun <reified A : Any> registerObserver(
+    inline fun <reified A> registerObserver(
         query: String,
         arguments: A,
         noinline eventHandler: suspend (DittoQueryResult) -> Unit,
     ): DittoStoreObserver = registerObserver(query, argumentsOf(arguments), eventHandler)
 
-    inline fun <reified A : Any> registerObserver(
+    inline fun <reified A> registerObserver(
         query: String,
         arguments: A,
         noinline eventHandler: suspend (DittoQueryResult, DittoDiff) -> Unit,
@@ -92,10 +92,10 @@ class DittoStore internal constructor(private val bridge: Bridge) : DittoQueryEx
         return flow { results.map(withDiff(transform)).collect(this) }
     }
 
-    inline fun <reified A : Any, T> observe(query: String, arguments: A, noinline transform: suspend (DittoQueryResult) -> T): Flow<T> =
+    inline fun <reified A, T> observe(query: String, arguments: A, noinline transform: suspend (DittoQueryResult) -> T): Flow<T> =
         observe(query, argumentsOf(arguments), transform)
 
-    inline fun <reified A : Any, T> observe(
+    inline fun <reified A, T> observe(
         query: String,
         arguments: A,
         noinline transform: suspend (DittoQueryResult, DittoDiff) -> T,
@@ -108,10 +108,10 @@ class DittoStore internal constructor(private val bridge: Bridge) : DittoQueryEx
     suspend fun collect(query: String, arguments: DittoArguments? = null, handler: suspend (DittoQueryResult, DittoDiff) -> Unit): Unit =
         observe(query, arguments, handler).collect()
 
-    suspend inline fun <reified A : Any> collect(query: String, arguments: A, noinline handler: suspend (DittoQueryResult) -> Unit): Unit =
+    suspend inline fun <reified A> collect(query: String, arguments: A, noinline handler: suspend (DittoQueryResult) -> Unit): Unit =
         collect(query, argumentsOf(arguments), handler)
 
-    suspend inline fun <reified A : Any> collect(
+    suspend inline fun <reified A> collect(
         query: String,
         arguments: A,
         noinline handler: suspend (DittoQueryResult, DittoDiff) -> Unit,

@@ -68,17 +68,17 @@ class DittoSync internal constructor(private val bridge: Bridge, private val sto
         return DittoSyncSubscription(bridge, subscription, registered::remove).also(registered::add)
     }
 
-    inline fun <reified A : Any> registerSubscription(query: String, arguments: A): DittoSyncSubscription =
+    inline fun <reified A> registerSubscription(query: String, arguments: A): DittoSyncSubscription =
         registerSubscription(query, argumentsOf(arguments))
 
     /** Suspends until a server has everything up to a [DittoQueryResult.commitId], with its attachments. Offline, it keeps waiting. */
     suspend fun awaitSyncedToServer(commitId: ULong) {
-        bridge.await(abandon = { it.cancel(false) }) { delegate.whenSyncedToServer(commitId.toLong()) }
+        bridge.await { delegate.whenSyncedToServer(commitId.toLong()) }
     }
 
     /** Suspends until the peer with this [DittoPeer.peerKey] has all that it may receive, up to a commit. */
     suspend fun awaitSynced(commitId: ULong, peerKey: String) {
-        bridge.await(abandon = { it.cancel(false) }) { delegate.whenSynced(commitId.toLong(), peerKey) }
+        bridge.await { delegate.whenSynced(commitId.toLong(), peerKey) }
     }
 
     /** The local work that no server has yet, or no other peer where there is no server. */

@@ -2,8 +2,8 @@ package io.ibid.kotlin
 
 import java.util.concurrent.CompletableFuture
 import kotlinx.coroutines.CompletableDeferred
-import kotlinx.coroutines.async
 import kotlinx.coroutines.Job
+import kotlinx.coroutines.async
 import kotlinx.coroutines.coroutineScope
 import kotlinx.coroutines.currentCoroutineContext
 import kotlinx.coroutines.ensureActive
@@ -57,7 +57,9 @@ internal suspend fun <T> runTransaction(
         }
         outcome.complete(result)
         val isCommit = result.getOrNull() is DittoTransaction.Result.Commit
-        CompletableFuture.completedFuture(if (isCommit) io.ibid.DittoTransaction.Result.commit(Unit) else io.ibid.DittoTransaction.Result.rollback())
+        CompletableFuture.completedFuture(
+            if (isCommit) io.ibid.DittoTransaction.Result.commit(Unit) else io.ibid.DittoTransaction.Result.rollback(),
+        )
     }
     bridge.await { bridge.ditto.getStore().transaction(hint, isReadOnly, function) }
     outcome.await()

@@ -31,6 +31,7 @@ internal class StoreObservers(private val bridge: Bridge) {
     }
 
     fun results(query: String, arguments: Map<String, Any?>?): Flow<DittoQueryResult> = flow {
+        bridge.checkOpen()
         val observer = bridge.await(abandon = { it.thenAccept(DittoStoreObserver::close) }) {
             CompletableFuture.completedFuture(open(query, arguments))
         }

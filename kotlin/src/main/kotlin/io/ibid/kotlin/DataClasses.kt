@@ -25,6 +25,5 @@ val DittoQueryResultItem.fields: Map<String, Any?>
 @PublishedApi
 internal class DataClassModule : SimpleModule("ibid-kotlin") {
     // A field is named exactly like its property. The rules for Java getters would turn `xOffset` into `xoffset`.
-    override fun getDependencies(): Iterable<Module> =
-        listOf(kotlinModule { enable(KotlinFeature.KotlinPropertyNameAsImplicitName) })
+    override fun getDependencies(): Iterable<Module> = listOf(kotlinModule { enable(KotlinFeature.KotlinPropertyNameAsImplicitName) })
 }

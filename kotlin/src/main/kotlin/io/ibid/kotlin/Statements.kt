@@ -19,8 +19,7 @@ suspend fun Ditto.execute(query: String, arguments: Any? = null): DittoQueryResu
 }
 
 /** Runs a statement like [execute], and [decode]s its rows. */
-suspend inline fun <reified T : Any> Ditto.query(query: String, arguments: Any? = null): List<T> =
-    execute(query, arguments).decode()
+suspend inline fun <reified T : Any> Ditto.query(query: String, arguments: Any? = null): List<T> = execute(query, arguments).decode()
 
 /** A snapshot of the arguments, since the SDK reads them later and on another thread. */
 internal fun argumentMap(arguments: Any?): Map<String, Any?>? {

@@ -20,8 +20,7 @@ class TransactionScope internal constructor(private val transaction: DittoTransa
         transaction.executeRaw(query, argumentMap(arguments)).await()
 
     /** Like [Ditto.query], as a part of the transaction. */
-    suspend inline fun <reified T : Any> query(query: String, arguments: Any? = null): List<T> =
-        execute(query, arguments).decode()
+    suspend inline fun <reified T : Any> query(query: String, arguments: Any? = null): List<T> = execute(query, arguments).decode()
 }
 
 /**
@@ -31,11 +30,7 @@ class TransactionScope internal constructor(private val transaction: DittoTransa
  * @param hint the transaction's name in the log
  * @throws IllegalStateException inside another transaction of this database that may write
  */
-suspend fun <T> Ditto.transaction(
-    hint: String? = null,
-    isReadOnly: Boolean = false,
-    block: suspend TransactionScope.() -> T,
-): T {
+suspend fun <T> Ditto.transaction(hint: String? = null, isReadOnly: Boolean = false, block: suspend TransactionScope.() -> T): T {
     checkOutsideTransaction()
     val begun = CompletableDeferred<DittoTransaction>()
     val decision = CompletableFuture<DittoTransaction.Result<Unit>>()

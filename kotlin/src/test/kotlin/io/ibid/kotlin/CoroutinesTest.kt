@@ -26,7 +26,14 @@ class CoroutinesTest : OneDatabase() {
 
     data class Engine(val kW: Int, val fuel: Fuel)
 
-    data class Van(val _id: String, val isSold: Boolean, val xOffset: Double, val plate: Plate, val engines: List<Engine>, val note: String?)
+    data class Van(
+        val _id: String,
+        val isSold: Boolean,
+        val xOffset: Double,
+        val plate: Plate,
+        val engines: List<Engine>,
+        val note: String?,
+    )
 
     private suspend fun insert(car: Any) = ditto.execute(INSERT, mapOf("car" to car))
 

@@ -1,5 +1,6 @@
 package io.ibid.kotlin.platform
 
+import io.ibid.kotlin.translating
 import kotlinx.coroutines.CoroutineDispatcher
 import kotlinx.coroutines.Dispatchers
 
@@ -17,3 +18,6 @@ interface DittoPlatform {
         var current: DittoPlatform = object : DittoPlatform {}
     }
 }
+
+/** Runs a call of the Java SDK, and throws its failure as an `io.ibid.kotlin.DittoException`. */
+fun <T> withKotlinErrors(call: () -> T): T = translating(call)

@@ -20,8 +20,10 @@ sealed class DittoCborSerializable(content: Any?) : DittoValue(content) {
 
     @ExperimentalUnsignedTypes
     val uByteArrayOrNull: UByteArray? get() = byteArrayOrNull?.asUByteArray()
+
     @ExperimentalUnsignedTypes
     val uByteArray: UByteArray get() = uByteArrayOrNull ?: mismatch("bytes")
+
     @ExperimentalUnsignedTypes
     val nullableUByteArray: UByteArray? get() = if (isNull) null else uByteArray
 
@@ -52,7 +54,9 @@ sealed class DittoCborSerializable(content: Any?) : DittoValue(content) {
      * The map behind a [Dictionary]. Programs for SDK 4 cast a dictionary to `Map<String, Any>` and expect plain values from it, so a
      * string key gives those. The type parameters keep the compiler from adding a check that would reject such a key.
      */
-    sealed class Fields<K, V>(private val fields: Map<K, V>) : DittoCborSerializable(fields), Map<K, V> by fields {
+    sealed class Fields<K, V>(private val fields: Map<K, V>) :
+        DittoCborSerializable(fields),
+        Map<K, V> by fields {
         @Suppress("UNCHECKED_CAST")
         final override fun get(key: K): V? = if (key is String) plainOf(fields[Utf8String(key) as K]) as V? else fields[key]
 

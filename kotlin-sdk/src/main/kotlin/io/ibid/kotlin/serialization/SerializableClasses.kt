@@ -45,10 +45,11 @@ inline fun <reified T> encodeToDittoCbor(value: T): DittoCborSerializable = enco
 fun <T> encodeToDittoCbor(serializer: SerializationStrategy<T>, value: T): DittoCborSerializable = cborOf(encode(serializer, value))
 
 @PublishedApi
-internal inline fun <reified A : Any> argumentsOf(arguments: A): Map<out Any, Any?>? = argumentsOf(arguments) { serializer<A>() }
+internal inline fun <reified A> argumentsOf(arguments: A): Map<out Any, Any?>? = argumentsOf(arguments) { serializer<A>() }
 
 @PublishedApi
-internal fun <A : Any> argumentsOf(arguments: A, serializer: () -> KSerializer<A>): Map<String, Any?> {
+internal fun <A> argumentsOf(arguments: A, serializer: () -> KSerializer<A>): Map<String, Any?>? {
+    if (arguments == null) return null
     val fields = arguments as? Map<*, *> ?: encode(serializer(), arguments)
     require(fields is Map<*, *>) { "Arguments must be a map or an object with properties, not ${arguments.javaClass.name}" }
     return plainMapOf(fields)
@@ -134,7 +135,8 @@ internal object AttachmentTokenSerializer : KSerializer<DittoAttachmentToken> {
     private val fields = JsonObject.serializer()
     override val descriptor: SerialDescriptor = SerialDescriptor("io.ibid.kotlin.DittoAttachmentToken", fields.descriptor)
 
-    override fun serialize(encoder: Encoder, value: DittoAttachmentToken): Unit = fields.serialize(encoder, toTree(value.plain) as JsonObject)
+    override fun serialize(encoder: Encoder, value: DittoAttachmentToken): Unit =
+        fields.serialize(encoder, toTree(value.plain) as JsonObject)
 
     override fun deserialize(decoder: Decoder): DittoAttachmentToken =
         DittoAttachmentToken.of(fromTree(fields.deserialize(decoder), null) as Map<*, *>)

@@ -162,7 +162,7 @@ data class DittoTransportConfig(
         }
     }
 
-    /** Peers discover only those with the same [syncGroup]. A [routingHint] tells a server which peers are at one site. */
+    /** Peers discover only those with the same [syncGroup]. A [routingHint] goes into a header for load balancers. */
     data class Global(val syncGroup: UInt = 0u, val routingHint: UInt = 0u) {
         class Builder(config: Global = Global()) {
             var syncGroup: UInt = config.syncGroup

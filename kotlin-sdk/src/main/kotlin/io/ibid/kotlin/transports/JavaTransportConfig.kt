@@ -20,11 +20,11 @@ internal fun DittoTransportConfig.toJavaConfig(): io.ibid.transports.DittoTransp
 
     it.listen.tcp.isEnabled = listen.tcp.enabled
     it.listen.tcp.interfaceIp = listen.tcp.interfaceIp
-    it.listen.tcp.port = listen.tcp.port
+    it.listen.tcp.port = port("listen.tcp.port", listen.tcp.port)
 
     it.listen.http.isEnabled = listen.http.enabled
     it.listen.http.interfaceIp = listen.http.interfaceIp
-    it.listen.http.port = listen.http.port
+    it.listen.http.port = port("listen.http.port", listen.http.port)
     it.listen.http.isWebsocketSync = listen.http.websocketSync
     it.listen.http.tlsKeyPath = listen.http.tlsKeyPath
     it.listen.http.tlsCertificatePath = listen.http.tlsCertificatePath
@@ -32,6 +32,8 @@ internal fun DittoTransportConfig.toJavaConfig(): io.ibid.transports.DittoTransp
     it.global.syncGroup = global.syncGroup.toLong()
     it.global.routingHint = global.routingHint.toLong()
 }
+
+private fun port(setting: String, port: Int) = port.also { require(it in 0..65_535) { "$setting must be from 0 to 65535, not $it" } }
 
 /** Warns once about each setting that asks for something that Ibid lacks. Apps enable radios without checking, so this must not throw. */
 internal class UnsupportedSettings {
