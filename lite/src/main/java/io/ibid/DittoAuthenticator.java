@@ -56,7 +56,7 @@ public final class DittoAuthenticator {
         MainThread.runOff(() -> database.sync().logins().expect(server, renewal::onLoginChanged));
         // A crash may have come between the last login and the hiding of the former user's work.
         // If that fails again, the core logs it, and the status shows nobody until it succeeds.
-        database.sync().awaitLoginApplied();
+        MainThread.runOff(database.sync()::awaitLoginApplied);
     }
 
     /** Called when a login is needed. */

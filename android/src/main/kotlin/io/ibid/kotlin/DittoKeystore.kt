@@ -1,5 +1,6 @@
 package io.ibid.kotlin
 
+import io.ibid.kotlin.platform.withKotlinErrors
 import io.ibid.DittoKeystore as JavaKeystore
 
 /** Encryption keys that Android's Keystore guards: `DittoConfig(id, connect, encryptionKey = DittoKeystore.encryptionKey())`. */
@@ -15,5 +16,5 @@ object DittoKeystore {
     /** Deletes a key, if it exists. The databases that it encrypts can never be opened again. Blocks. */
     @JvmStatic
     @JvmOverloads
-    fun deleteKey(name: String = JavaKeystore.DEFAULT_NAME) = JavaKeystore.deleteKey(name)
+    fun deleteKey(name: String = JavaKeystore.DEFAULT_NAME) = withKotlinErrors { JavaKeystore.deleteKey(name) }
 }

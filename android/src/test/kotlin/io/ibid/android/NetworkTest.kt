@@ -17,6 +17,7 @@ import org.assertj.core.api.Assertions.assertThat
 import org.junit.Test
 import org.robolectric.shadow.api.Shadow
 import org.robolectric.shadows.ShadowConnectivityManager
+import org.robolectric.shadows.ShadowLog
 import org.robolectric.shadows.ShadowNetwork
 
 class NetworkTest : AndroidFixture() {
@@ -62,9 +63,9 @@ class NetworkTest : AndroidFixture() {
         assertThat(multicastLocks).isOne()
     }
 
-    /** In Doze the next login is due long after the deadline of a wait. */
+    /** In Doze, the backoff alone would put off the eighth request beyond the deadline of a wait. */
     @Test
-    fun a_new_network_and_the_end_of_doze_retry_the_login_at_once() {
+    fun a_new_network_and_a_new_permission_retry_the_login_at_once() {
         ServerSocket(0, 1, InetAddress.getLoopbackAddress()).use { server ->
             val ditto = open { connect(DittoConfig.Connect.Server("http://127.0.0.1:${server.localPort}")) }
             val requests = AtomicInteger()
@@ -73,7 +74,7 @@ class NetworkTest : AndroidFixture() {
             ditto.startSync()
             waitUntil { requests.get() > 0 }
             settle()
-            for (event in listOf(::changeNetwork, ::changeNetwork, ditto::refreshPermissions, { setDoze(false) })) {
+            for (event in List(8) { ::changeNetwork } + List(8) { ditto::refreshPermissions }) {
                 val before = requests.get()
                 event()
                 waitUntil { requests.get() > before }
@@ -82,7 +83,7 @@ class NetworkTest : AndroidFixture() {
     }
 
     @Test
-    fun a_new_network_cuts_the_backoff_of_a_dial_short_and_restarts_discovery() {
+    fun a_new_network_and_the_end_of_doze_cut_the_backoff_of_a_dial_short_and_restart_discovery() {
         DittoLogger.setMinimumLogLevel(DittoLogLevel.DEBUG)
         try {
             val closedPort = ServerSocket(0, 1, InetAddress.getLoopbackAddress()).use { it.localPort }
@@ -91,9 +92,13 @@ class NetworkTest : AndroidFixture() {
             ditto.startSync()
             settle()
             waitUntil { "Dialing -> BackingOff" in logcat() && "Discovery starts" in logcat() }
-            waitUntil {
-                changeNetwork()
-                "BackingOff -> BackingOff" in logcat() && logcat().split("Discovery starts").size > 2
+            for (event in listOf({ listOf(true, false).forEach(::setDoze) }, ::changeNetwork)) {
+                settle()
+                ShadowLog.clear()
+                waitUntil {
+                    event()
+                    "BackingOff -> BackingOff" in logcat() && "Discovery starts" in logcat()
+                }
             }
         } finally {
             DittoLogger.setMinimumLogLevel(DittoLogLevel.INFO)

@@ -5,6 +5,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
+import io.ibid.peer.platform.Host;
 import java.util.function.LongSupplier;
 
 /**
@@ -95,7 +96,8 @@ final class StatementMemory implements MemoryPool {
     }
 
     static IbidException refusal(String cause, boolean isTooLargeAlone, String remedy) {
-        String raise = ", or raise the heap (-Xmx) or dql_total_memory_mb";
+        String option = Host.current().operatingSystem().equals("Android") ? "android:largeHeap" : "-Xmx";
+        String raise = ", or raise the heap (" + option + ") or dql_total_memory_mb";
         return isTooLargeAlone
                 ? new IbidException(ErrorCode.QUERY_EVALUATION, cause + "; " + remedy + raise)
                 : new MemoryContention(cause + "; try again, " + remedy + raise);

@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.transport.tls.PeerCredential;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +39,9 @@ final class KeptLogins {
     /** Also repeats a write that a full disk has rejected. A device that syncs calls this every few seconds. */
     synchronized @Nullable Login get(String server) {
         read();
-        if (failedAtNs != null && System.nanoTime() - failedAtNs > RETRY_NS) {
+        if (failedAtNs != null
+                && System.nanoTime() - failedAtNs > RETRY_NS
+                && !Host.current().isMainThread()) {
             write();
         }
         return byServer.get(server);

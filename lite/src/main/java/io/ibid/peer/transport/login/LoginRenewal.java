@@ -68,7 +68,7 @@ public final class LoginRenewal {
         changes.release();
     }
 
-    /** Asks, and checks the login's age, only at this interval, to spare a battery; 0 ends that. */
+    /** Lets requests for a first login back off to this interval, and checks a login's age that rarely, to spare a battery; 0 ends that. */
     public void stretchInterval(long stretchedMs) {
         intervalMs = Math.max(INTERVAL_MS, stretchedMs);
     }
@@ -83,12 +83,16 @@ public final class LoginRenewal {
     private void run() {
         try {
             long backoffMs = INTERVAL_MS;
+            long loggedOutMs = INTERVAL_MS;
             while (thread == Thread.currentThread()) {
-                isRetryDue.set(false);
                 Login login = current.get();
+                if (isRetryDue.getAndSet(false) || login != null) {
+                    loggedOutMs = INTERVAL_MS;
+                }
                 if (login == null) {
                     ask(Duration.ZERO);
-                    awaitChange(null, intervalMs);
+                    awaitChange(null, loggedOutMs);
+                    loggedOutMs = Math.min(2 * loggedOutMs, intervalMs);
                 } else if (login.isHalfOver()) {
                     ask(login.left());
                     backoffMs = LOGIN_RENEWAL_BACKOFF_MS.cap(backoffMs);
