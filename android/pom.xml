@@ -18,7 +18,7 @@
     <ibid.test.jvms>1</ibid.test.jvms>
   </properties>
 
-  <!-- src/main/module.json repeats those that an app gets. -->
+  <!-- src/main/module.json repeats those that an app gets. It excludes Jackson's BOM, by which Gradle would pick another, untested module for records. -->
   <dependencies>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-kotlin-sdk</artifactId><version>${project.version}</version></dependency>
     <dependency>
