@@ -18,6 +18,7 @@ cluster     ^cluster/|/failover/|ObjectStore  Kafka, S3 and failovers of real se
 links       Links?Test|Trickling|/LanTest     slow and breaking links, and meshes in network namespaces
 processes   ^acceptance/.*/processes/         kills, large changes and a day of two shops
 console     ^acceptance/.*/console/           the console in a browser, also with a million documents
+android     ^(examples/)?android              the Android example under Robolectric, and built by Gradle and R8
 rest        .                                 the server, Keycloak, commands, examples and archives'
 
 # Reads paths, and prints those of the part $1.

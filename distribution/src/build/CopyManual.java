@@ -15,7 +15,8 @@ final class CopyManual {
     private static final Pattern LINK = Pattern.compile("\\[([^]\\[]+)]\\((?![a-z]+:)([^)#\\s]+)[^)\\s]*\\)");
 
     /** The tests of the examples, and what builds have left. */
-    private static final Pattern LEFT_OUT = Pattern.compile("examples/(pom\\.xml|src)|.*/(target|\\..*)");
+    private static final Pattern LEFT_OUT = Pattern.compile(
+            "examples/(pom\\.xml|src|android-tests|android/(local\\.properties|app/src/main/assets))|.*/(target|build|\\..*)");
 
     private CopyManual() {}
 

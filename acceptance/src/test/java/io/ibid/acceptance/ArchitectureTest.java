@@ -40,6 +40,8 @@ class ArchitectureTest {
             Map.entry("lite", "core"),
             Map.entry("peer", "lite core"),
             Map.entry("kotlin", "lite"),
+            Map.entry("kotlin-sdk", "lite"),
+            Map.entry("android", "kotlin-sdk lite core"),
             Map.entry("server", "peer lite core"),
             Map.entry("cluster", "server peer lite core"),
             Map.entry("transfer", "server peer lite core"),
@@ -48,6 +50,10 @@ class ArchitectureTest {
             Map.entry("testkit", ""),
             Map.entry("bench", "testbed cluster server peer lite core"),
             Map.entry("cli", "bench simulation testbed transfer cluster server peer lite core"));
+
+    /** Ditto's API fixes the packages of its classes, so these modules hold packages that are named after others. */
+    private static final Map<String, String> SHARED_PACKAGES =
+            Map.of("kotlin-sdk", "kotlin", "android", "android kotlin lite");
 
     /** The subpackages of a module, and a dot for its own package. Each may use only those after it. */
     private static final Map<String, String> LAYERS = Map.of(
@@ -136,7 +142,7 @@ class ArchitectureTest {
                         .toString()
                         .replaceAll("[/\\\\]", ".")
                         .replaceFirst(".*\\.io\\.ibid", "io.ibid");
-                assertThat(moduleOf(name)).as("%s", source).isEqualTo(module);
+                assertThat(moduleOf(name)).as("%s", source).isIn(words(SHARED_PACKAGES.getOrDefault(module, module)));
             }
         }
     }
@@ -155,9 +161,10 @@ class ArchitectureTest {
     }
 
     /** Its classes are not on this class path, so the test reads its sources. */
-    @Test
-    void the_kotlin_module_uses_only_the_public_sdk() throws IOException {
-        for (Path source : sources("kotlin")) {
+    @ParameterizedTest
+    @ValueSource(strings = {"kotlin", "kotlin-sdk"})
+    void a_kotlin_module_uses_only_the_public_sdk(String module) throws IOException {
+        for (Path source : sources(module)) {
             assertThat(Files.readString(source))
                     .as("%s", source)
                     .doesNotContainPattern("io\\.ibid\\.(?!kotlin|legacy|serialization|transports)[a-z]+\\.");
@@ -198,7 +205,7 @@ class ArchitectureTest {
 
     /** The core keeps what the simulator must reach inside it: {@code Tuning}, with its ablations and its coverage. */
     @ParameterizedTest
-    @ValueSource(strings = {"core", "lite", "peer", "server", "cluster", "kotlin", "transfer"})
+    @ValueSource(strings = {"core", "lite", "peer", "server", "cluster", "kotlin", "kotlin-sdk", "android", "transfer"})
     void a_library_carries_no_test_gear(String module) throws IOException {
         for (Path source : sources(module)) {
             assertThat(TEST_GEAR.matcher(Files.readString(source)).results().map(match -> match.group()))
@@ -215,7 +222,8 @@ class ArchitectureTest {
     }
 
     private static List<Path> sources(String module) throws IOException {
-        Path folder = ROOT.resolve(module).resolve(module.equals("kotlin") ? "src/main/kotlin" : "src/main/java");
+        Path kotlin = ROOT.resolve(module).resolve("src/main/kotlin");
+        Path folder = Files.isDirectory(kotlin) ? kotlin : kotlin.resolveSibling("java");
         try (Stream<Path> files = Files.walk(folder)) {
             return files.filter(Files::isRegularFile).toList();
         }

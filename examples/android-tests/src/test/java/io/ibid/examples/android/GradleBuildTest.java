@@ -1,0 +1,144 @@
+package io.ibid.examples.android;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.testkit.Command;
+import io.ibid.testkit.Programs;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A developer runs {@code ./ibid install}, and builds a copy of the example with Gradle. {@code -Dibid.repository=DIR} takes the libraries
+ * of an earlier {@code ./ibid install --repository DIR}.
+ */
+@Tag("long")
+class GradleBuildTest {
+    private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+    private static final Path RESOURCES = Path.of("src/test/resources").toAbsolutePath();
+    private static final String JVM =
+            "-Xms2g -Xmx4g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=512m";
+
+    private static Path sdk;
+    private static Path build;
+    private static String output;
+
+    @BeforeAll
+    static void build(@TempDir Path folder) throws Exception {
+        Path gradle = Programs.require("gradle");
+        sdk = folder.resolve("sdk");
+        StandInSdk.create(sdk, Phone.TARGET.resolve("android-all.jar"), Programs.requireJdk17());
+        Path project = folder.resolve("example");
+        Command.of("cp", "-R", ROOT.resolve("examples/android"), project).output();
+        Command.of("rm", "-rf", "local.properties", "app/build").in(project).output();
+        build = project.resolve("app/build");
+        output = Command.of(gradle, "--no-daemon", "--init-script", RESOURCES.resolve("init.gradle"))
+                .arguments("-Dmaven.repo.local=" + install(folder), "-Dorg.gradle.jvmargs=" + JVM)
+                .arguments("-Pkotlin.compiler.execution.strategy=in-process", "-Pkotlin.incremental=false")
+                .arguments("-Pandroid.builder.sdkDownload=false")
+                .arguments("listLibraries", "testDebugUnitTest", "packageRelease")
+                .with("JAVA_HOME", Command.JDK)
+                .with("ANDROID_HOME", sdk)
+                .without("ANDROID_SDK_ROOT")
+                .with("ANDROID_USER_HOME", folder.resolve("user"))
+                .in(project)
+                .output();
+    }
+
+    private static Path install(Path folder) throws Exception {
+        String earlier = System.getProperty("ibid.repository");
+        if (earlier != null) {
+            return Path.of(earlier);
+        }
+        Path repository = folder.resolve("repository");
+        Command.of(ROOT.resolve("ibid"), "install", "--repository", repository).output();
+        return repository;
+    }
+
+    @Test
+    void one_dependency_brings_the_sdk_and_its_rules_without_rocksdb() throws IOException {
+        assertThat(String.join("\n", listed("libraries")))
+                .contains("ibid-android", "ibid-kotlin-sdk", "ibid-lite", "ibid-core", "conscrypt-android")
+                .doesNotContain("rocksdb", "kotlin-reflect");
+        assertThat(build.resolve("outputs/mapping/release/configuration.txt"))
+                .content()
+                .contains("io.ibid.peer.Release")
+                .doesNotContain("-ignorewarnings");
+    }
+
+    @Test
+    void the_screen_passes_its_tests() {
+        assertThat(output.lines().filter(line -> line.matches("ScreenTest > .* PASSED")))
+                .hasSize(3);
+    }
+
+    @Test
+    void the_apk_is_signed_complete_and_small() throws Exception {
+        Path apk = build.resolve("outputs/apk/release/app-release.apk");
+        assertThat(output).contains("minifyReleaseWithR8").doesNotContain("Missing class");
+        try (ZipFile zip = new ZipFile(apk.toFile())) {
+            long nativeBytes = zip.stream()
+                    .filter(entry -> entry.getName().contains("libconscrypt"))
+                    .mapToLong(ZipEntry::getCompressedSize)
+                    .sum();
+            System.out.printf(
+                    "The APK has %,d bytes, of which %,d are Conscrypt's native code%n", Files.size(apk), nativeBytes);
+            assertThat(Files.size(apk) - nativeBytes).isLessThan(3_000_000);
+        }
+        assertThat(Command.of(Programs.require("apksigner"), "verify", "--verbose", apk)
+                        .output())
+                .contains("(APK Signature Scheme v2): true");
+    }
+
+    @Test
+    void the_shrunk_classes_sync(@TempDir Path folder) throws Exception {
+        Path shrunk = shrink(folder);
+        List<String> classPath = new ArrayList<>(List.of(shrunk.toString()));
+        phoneLibraries().filter(jar -> !isShrunk(jar)).forEach(classPath::add);
+        String path = String.join(File.pathSeparator, classPath);
+        new Scenarios(Files.createDirectory(folder.resolve("oldest")), 26, path).syncWithTerminal();
+        new Scenarios(Files.createDirectory(folder.resolve("newest")), 37, path).syncWithServer();
+    }
+
+    /** A JVM cannot run the APK. So the plugin's R8 shrinks the same libraries with the same rules once more, into class files. */
+    private static Path shrink(Path folder) throws Exception {
+        Path app = folder.resolve("app.jar");
+        Command.of(Command.JDK.resolve("bin/jar"), "cf", app, "-C", Phone.TARGET.resolve("classes"), ".")
+                .output();
+        Path shrunk = folder.resolve("shrunk.jar");
+        Command r8 = Command.java(JVM.split(" "))
+                .arguments("-cp", listed("r8").getFirst(), "com.android.tools.r8.R8", "--release", "--classfile")
+                .arguments("--lib", sdk.resolve(StandInSdk.ANDROID_JAR), "--output", shrunk, app)
+                .arguments("--pg-conf", RESOURCES.resolve("phone.pro"));
+        r8.arguments("--pg-conf", ROOT.resolve("android/src/main/proguard.txt")); // R8 finds the rules inside the jars
+        listed("libraries").stream().filter(GradleBuildTest::isShrunk).forEach(r8::arguments);
+        phoneLibraries()
+                .filter(jar -> !isShrunk(jar) && !jar.contains("/android-all"))
+                .forEach(jar -> r8.arguments("--classpath", jar));
+        r8.output();
+        return shrunk;
+    }
+
+    /** Robolectric itself needs the others, such as Kotlin's standard library and Conscrypt. */
+    private static boolean isShrunk(String jar) {
+        return jar.matches(".*/(ibid|jackson|jmdns|re2j|slf4j|kotlinx)-[^/]*");
+    }
+
+    private static Stream<String> phoneLibraries() throws IOException {
+        return Stream.of(Phone.classPath().split(File.pathSeparator)).skip(1);
+    }
+
+    private static List<String> listed(String name) throws IOException {
+        return Files.readAllLines(build.resolve(name + ".txt"));
+    }
+}

@@ -1,0 +1,86 @@
+package com.example.tasks
+
+import android.os.Bundle
+import androidx.activity.ComponentActivity
+import androidx.activity.compose.rememberLauncherForActivityResult
+import androidx.activity.compose.setContent
+import androidx.activity.enableEdgeToEdge
+import androidx.activity.result.contract.ActivityResultContracts.RequestMultiplePermissions
+import androidx.activity.viewModels
+import androidx.compose.foundation.layout.Column
+import androidx.compose.foundation.layout.Row
+import androidx.compose.foundation.layout.padding
+import androidx.compose.foundation.layout.safeDrawingPadding
+import androidx.compose.foundation.lazy.LazyColumn
+import androidx.compose.foundation.lazy.items
+import androidx.compose.material3.Button
+import androidx.compose.material3.Checkbox
+import androidx.compose.material3.MaterialTheme
+import androidx.compose.material3.Text
+import androidx.compose.material3.TextButton
+import androidx.compose.material3.TextField
+import androidx.compose.runtime.Composable
+import androidx.compose.runtime.getValue
+import androidx.compose.runtime.mutableStateOf
+import androidx.compose.runtime.saveable.rememberSaveable
+import androidx.compose.runtime.setValue
+import androidx.compose.ui.Alignment
+import androidx.compose.ui.Modifier
+import androidx.compose.ui.unit.dp
+import androidx.lifecycle.compose.collectAsStateWithLifecycle
+
+class MainActivity : ComponentActivity() {
+    private val model: TasksViewModel by viewModels()
+
+    override fun onCreate(savedInstanceState: Bundle?) {
+        super.onCreate(savedInstanceState)
+        enableEdgeToEdge()
+        setContent { MaterialTheme { TasksScreen(model) } }
+    }
+
+    /** The user may have granted a permission in the system's settings. */
+    override fun onResume() {
+        super.onResume()
+        model.refreshPermissions()
+    }
+}
+
+@Composable
+fun TasksScreen(model: TasksViewModel) {
+    val state by model.state.collectAsStateWithLifecycle()
+    val error by model.error.collectAsStateWithLifecycle()
+    val missing by model.missingPermissions.collectAsStateWithLifecycle()
+    val request = rememberLauncherForActivityResult(RequestMultiplePermissions()) { model.refreshPermissions() }
+
+    Column(Modifier.safeDrawingPadding().padding(16.dp)) {
+        Text("Near: " + state.nearby.joinToString().ifEmpty { "nobody" })
+        if (state.hasServer) Text("Connected to the server")
+        Text("Not synced: ${state.unsyncedIds.size}")
+        if (missing.isNotEmpty()) Button(onClick = { request.launch(missing) }) { Text("Find nearby devices") }
+        error?.let { TextButton(onClick = { model.error.value = null }) { Text(it, color = MaterialTheme.colorScheme.error) } }
+        NewTask(onAdd = model::add)
+        LazyColumn {
+            items(state.tasks, key = Task::id) { task ->
+                Row(verticalAlignment = Alignment.CenterVertically) {
+                    Checkbox(task.done, onCheckedChange = { model.setDone(task, it) })
+                    Text(task.title, Modifier.weight(1f))
+                    if (task.id in state.unsyncedIds) Text("not synced", style = MaterialTheme.typography.labelSmall)
+                    TextButton(onClick = { model.remove(task) }) { Text("Remove") }
+                }
+            }
+        }
+    }
+}
+
+@Composable
+fun NewTask(onAdd: (String) -> Unit) {
+    var title by rememberSaveable { mutableStateOf("") }
+    val submit = {
+        onAdd(title.trim())
+        title = ""
+    }
+    Row(verticalAlignment = Alignment.CenterVertically) {
+        TextField(title, onValueChange = { title = it }, Modifier.weight(1f), label = { Text("New task") }, singleLine = true)
+        TextButton(onClick = submit, enabled = title.isNotBlank()) { Text("Add") }
+    }
+}

@@ -1,0 +1,53 @@
+package com.example.tasks
+
+import io.ibid.kotlin.Ditto
+import java.util.UUID
+import kotlinx.coroutines.flow.Flow
+import kotlinx.coroutines.flow.combine
+import kotlinx.serialization.SerialName
+import kotlinx.serialization.Serializable
+
+@Serializable
+data class Task(
+    @SerialName("_id") val id: String,
+    val title: String = "",
+    val done: Boolean = false,
+    val deleted: Boolean = false,
+    val createdAt: Long = 0,
+)
+
+data class TasksState(
+    val tasks: List<Task> = emptyList(),
+    val unsyncedIds: Set<String> = emptySet(),
+    val nearby: List<String> = emptyList(),
+    val hasServer: Boolean = false,
+)
+
+class TaskList(private val ditto: Ditto) {
+    fun observe(): Flow<TasksState> = combine(
+        ditto.store.observe("SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id") { it.decode<Task>() },
+        ditto.sync.observeUndelivered(),
+        ditto.presence.observe(),
+    ) { tasks, undelivered, graph ->
+        TasksState(
+            tasks = tasks,
+            unsyncedIds = undelivered.filter { it.collection == "tasks" }.map { it.documentId.string }.toSet(),
+            nearby = graph.remotePeers.map { it.deviceName }.sorted(),
+            hasServer = graph.localPeer.isConnectedToDittoServer,
+        )
+    }
+
+    suspend fun add(title: String) {
+        val task = Task(id = UUID.randomUUID().toString(), title = title, createdAt = System.currentTimeMillis())
+        ditto.store.execute("INSERT INTO tasks DOCUMENTS (:task)", mapOf("task" to task))
+    }
+
+    suspend fun setDone(id: String, done: Boolean) {
+        ditto.store.execute("UPDATE tasks SET done = :done WHERE _id = :id", mapOf("done" to done, "id" to id))
+    }
+
+    /** Sets a flag, so that the task stays removed if another device ticks it off at the same time. */
+    suspend fun remove(id: String) {
+        ditto.store.execute("UPDATE tasks SET deleted = true WHERE _id = :id", mapOf("id" to id))
+    }
+}
