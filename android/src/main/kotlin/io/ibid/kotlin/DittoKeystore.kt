@@ -1,7 +1,7 @@
 package io.ibid.kotlin
 
-import io.ibid.kotlin.platform.withKotlinErrors
 import io.ibid.DittoKeystore as JavaKeystore
+import io.ibid.kotlin.platform.withKotlinErrors
 
 /** Encryption keys that Android's Keystore guards: `DittoConfig(id, connect, encryptionKey = DittoKeystore.encryptionKey())`. */
 object DittoKeystore {
