@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture
 import java.util.concurrent.CompletionStage
 import java.util.concurrent.ConcurrentHashMap
 import java.util.concurrent.Executor
+import java.util.concurrent.atomic.AtomicBoolean
 import kotlin.coroutines.AbstractCoroutineContextElement
 import kotlin.coroutines.ContinuationInterceptor
 import kotlin.coroutines.CoroutineContext
@@ -30,10 +31,12 @@ import kotlinx.coroutines.runBlocking
  *
  * Even the Java SDK's asynchronous calls may work on their caller's thread. So suspending calls pass through a queue, which keeps their
  * order. Commands of the main thread, such as `sync.stop()`, join the same queue, and later statements cannot overtake them.
+ * The queue leaves resuming to [workers]: a coroutine without a dispatcher would continue on the queue's thread, and might wait for it.
  */
 internal class Bridge(val ditto: io.ibid.Ditto, dispatcher: CoroutineContext) {
     private val queue = Dispatchers.IO.limitedParallelism(1).asExecutor()
-    private val closing = Job()
+    private val isClosing = AtomicBoolean()
+    private val closeListeners = Job()
     private val closed = CompletableFuture<Unit>()
     private val handlerJob = SupervisorJob()
     private val transactionKey = object : CoroutineContext.Key<WriteTransaction> {}
@@ -42,7 +45,7 @@ internal class Bridge(val ditto: io.ibid.Ditto, dispatcher: CoroutineContext) {
     /** Runs the application's handlers until the database has closed. */
     val handlers = CoroutineScope(dispatcher + handlerJob)
     val failures = MutableSharedFlow<DittoException>(replay = KEPT_FAILURES, onBufferOverflow = BufferOverflow.DROP_OLDEST)
-    val isClosed: Boolean get() = closing.isCompleted || ditto.isClosed
+    val isClosed: Boolean get() = isClosing.get() || ditto.isClosed
 
     private val closedMessage get() = "The database ${ditto.config.databaseId} is closed"
     private val isTransactionThread get() = Thread.currentThread() in transactionThreads
@@ -56,7 +59,7 @@ internal class Bridge(val ditto: io.ibid.Ditto, dispatcher: CoroutineContext) {
         if (isClosed) throw DittoException.FatalException("store/closed", closedMessage)
         val submitted = CompletableFuture.supplyAsync({ call().toCompletableFuture() }, context[transactionKey]?.thread ?: queue)
         try {
-            return translating { submitted.thenCompose { it }.await() }
+            return translating { submitted.thenComposeAsync({ it }, workers).await() }
         } catch (cancellation: CancellationException) {
             submitted.thenAcceptAsync({ abandon(it) }, workers)
             throw cancellation
@@ -76,7 +79,7 @@ internal class Bridge(val ditto: io.ibid.Ditto, dispatcher: CoroutineContext) {
         try {
             work()
         } catch (failure: RuntimeException) {
-            report(operation, failure)
+            workers.execute { report(operation, failure) }
         }
     }
 
@@ -93,7 +96,7 @@ internal class Bridge(val ditto: io.ibid.Ditto, dispatcher: CoroutineContext) {
     }
 
     /** Runs [action] when closing begins, unless the returned handle is closed before. */
-    fun onClose(action: () -> Unit): AutoCloseable = AutoCloseable(closing.invokeOnCompletion { action() }::dispose)
+    fun onClose(action: () -> Unit): AutoCloseable = AutoCloseable(closeListeners.invokeOnCompletion { action() }::dispose)
 
     /**
      * Lends the thread of a Java transaction function to coroutines, until [body] returns. The Java SDK knows this thread, and rejects its
@@ -119,19 +122,21 @@ internal class Bridge(val ditto: io.ibid.Ditto, dispatcher: CoroutineContext) {
     suspend fun closeAndJoin() {
         beginClose()
         // Cancellation cancels the awaited future, so each caller has its own.
-        if (currentCoroutineContext()[transactionKey] == null) closed.thenApply { }.await()
+        if (currentCoroutineContext()[transactionKey] == null) closed.thenApplyAsync({}, workers).await()
     }
 
     private fun beginClose() {
-        if (!closing.complete()) return
+        if (isClosing.getAndSet(true)) return
         pendingCloses.add(closed)
         enqueue("Closing the database", ditto::close)
         queue.execute {
-            handlerJob.cancel()
             DittoLogger.restoreCallback()
             pendingCloses.remove(closed)
             closed.complete(Unit)
+            handlerJob.cancel()
         }
+        // Last, because a collector that this resumes may call close() and wait.
+        closeListeners.complete()
     }
 
     companion object {

@@ -28,8 +28,10 @@ sealed class DittoQueryExecuting {
     suspend inline fun <reified A> execute(query: String, arguments: A): DittoQueryResult = execute(query, argumentsOf(arguments))
 
     /** Runs a statement, and returns what [handler] makes of its result. */
-    suspend fun <T> execute(query: String, arguments: DittoArguments? = null, handler: suspend (DittoQueryResult) -> T): T =
+    suspend fun <T> execute(query: String, arguments: DittoArguments?, handler: suspend (DittoQueryResult) -> T): T =
         handler(execute(query, arguments))
+
+    suspend fun <T> execute(query: String, handler: suspend (DittoQueryResult) -> T): T = execute(query, null, handler)
 
     suspend inline fun <reified A, T> execute(query: String, arguments: A, noinline handler: suspend (DittoQueryResult) -> T): T =
         execute(query, argumentsOf(arguments), handler)

@@ -45,23 +45,23 @@ class DittoStore internal constructor(private val bridge: Bridge) : DittoQueryEx
      *
      * @throws DittoException.StoreException if the query is invalid
      */
-    @JvmOverloads
-    fun registerObserver(
-        query: String,
-        arguments: DittoArguments? = null,
-        eventHandler: suspend (DittoQueryResult) -> Unit,
-    ): DittoStoreObserver {
+    fun registerObserver(query: String, arguments: DittoArguments?, eventHandler: suspend (DittoQueryResult) -> Unit): DittoStoreObserver {
         bridge.checkOpen()
         return observing.register(query, arguments?.let(::plainMapOf), eventHandler)
     }
 
+    fun registerObserver(query: String, eventHandler: suspend (DittoQueryResult) -> Unit): DittoStoreObserver =
+        registerObserver(query, null, eventHandler)
+
     /** Also passes the difference from the result before. */
-    @JvmOverloads
     fun registerObserver(
         query: String,
-        arguments: DittoArguments? = null,
+        arguments: DittoArguments?,
         eventHandler: suspend (DittoQueryResult, DittoDiff) -> Unit,
     ): DittoStoreObserver = registerObserver(query, arguments, withDiff(eventHandler))
+
+    fun registerObserver(query: String, eventHandler: suspend (DittoQueryResult, DittoDiff) -> Unit): DittoStoreObserver =
+        registerObserver(query, null, eventHandler)
 
     inline fun <reified A> registerObserver(
         query: String,
@@ -83,14 +83,18 @@ class DittoStore internal constructor(private val bridge: Bridge) : DittoQueryEx
         observing.results(query, arguments?.let(::plainMapOf))
 
     /** Emits what [transform] makes of each result, in the collector's context. */
-    fun <T> observe(query: String, arguments: DittoArguments? = null, transform: suspend (DittoQueryResult) -> T): Flow<T> =
+    fun <T> observe(query: String, arguments: DittoArguments?, transform: suspend (DittoQueryResult) -> T): Flow<T> =
         observe(query, arguments).map(transform)
 
+    fun <T> observe(query: String, transform: suspend (DittoQueryResult) -> T): Flow<T> = observe(query, null, transform)
+
     /** Also passes the difference from the result that this collector got before. */
-    fun <T> observe(query: String, arguments: DittoArguments? = null, transform: suspend (DittoQueryResult, DittoDiff) -> T): Flow<T> {
+    fun <T> observe(query: String, arguments: DittoArguments?, transform: suspend (DittoQueryResult, DittoDiff) -> T): Flow<T> {
         val results = observe(query, arguments)
         return flow { results.map(withDiff(transform)).collect(this) }
     }
+
+    fun <T> observe(query: String, transform: suspend (DittoQueryResult, DittoDiff) -> T): Flow<T> = observe(query, null, transform)
 
     inline fun <reified A, T> observe(query: String, arguments: A, noinline transform: suspend (DittoQueryResult) -> T): Flow<T> =
         observe(query, argumentsOf(arguments), transform)
@@ -102,11 +106,15 @@ class DittoStore internal constructor(private val bridge: Bridge) : DittoQueryEx
     ): Flow<T> = observe(query, argumentsOf(arguments), transform)
 
     /** Collects [observe] until the caller is cancelled or the database is closed. */
-    suspend fun collect(query: String, arguments: DittoArguments? = null, handler: suspend (DittoQueryResult) -> Unit): Unit =
+    suspend fun collect(query: String, arguments: DittoArguments?, handler: suspend (DittoQueryResult) -> Unit): Unit =
         observe(query, arguments, handler).collect()
 
-    suspend fun collect(query: String, arguments: DittoArguments? = null, handler: suspend (DittoQueryResult, DittoDiff) -> Unit): Unit =
+    suspend fun collect(query: String, handler: suspend (DittoQueryResult) -> Unit): Unit = collect(query, null, handler)
+
+    suspend fun collect(query: String, arguments: DittoArguments?, handler: suspend (DittoQueryResult, DittoDiff) -> Unit): Unit =
         observe(query, arguments, handler).collect()
+
+    suspend fun collect(query: String, handler: suspend (DittoQueryResult, DittoDiff) -> Unit): Unit = collect(query, null, handler)
 
     suspend inline fun <reified A> collect(query: String, arguments: A, noinline handler: suspend (DittoQueryResult) -> Unit): Unit =
         collect(query, argumentsOf(arguments), handler)

@@ -6,7 +6,7 @@ import java.util.concurrent.Executor
 import kotlinx.coroutines.Dispatchers
 import kotlinx.coroutines.asExecutor
 
-private const val WORKER_THREADS = 16
+private const val WORKER_THREADS = 64
 
 /** A view of `Dispatchers.IO` has its own quota of threads, so the application's blocking work cannot starve it. */
 internal val workers: Executor = Dispatchers.IO.limitedParallelism(WORKER_THREADS).asExecutor()

@@ -37,12 +37,16 @@ class StoreTest : Databases() {
         assertThat(store.insert("a").mutatedDocumentIds()).containsExactly("a".toDittoCbor())
         val byId = "SELECT * FROM cars WHERE _id = :id"
         val map = mapOf("id" to "a")
+        val handler: suspend (DittoQueryResult) -> List<String> = { it.ids }
         val results = listOf(
+            store.execute(all, handler),
+            store.observe(all, handler).first(),
             store.execute(all) { it.ids },
             store.execute(all, null).ids,
             store.execute(all, emptyMap()).ids,
             store.execute(all, mapOf()) { it.ids },
             store.execute(query = byId, arguments = map) { result -> result.ids },
+            store.execute(byId, map.takeIf { it.isNotEmpty() }) { it.ids },
             store.execute(byId, map as Any).ids,
             store.executeRaw(byId, map.toDittoCbor()).ids,
             store.executeRaw(byId, ById("a")).ids,
@@ -192,6 +196,22 @@ class StoreTest : Databases() {
         assertThrows<DittoException.FatalException> { store.ids() }
         assertThrows<IllegalStateException> { store.registerObserver(all) { } }
         assertThat(open(config()).store.ids()).containsExactly("a", "b")
+    }
+
+    @Test
+    fun an_unconfined_coroutine_may_make_waiting_calls_wherever_it_resumes() = test {
+        withContext(Dispatchers.Unconfined) {
+            repeat(50) {
+                assertThrows<StoreException> { store.observe("SELEC").first() }
+                ditto.sync.stop()
+            }
+        }
+        val collecting = Job()
+        val collector = launch(Dispatchers.Unconfined) { ditto.use { store.collect(all) { collecting.complete() } } }
+        collecting.join()
+        ditto.close()
+        collector.join()
+        assertThat(open(config()).store.ids()).isEmpty()
     }
 
     @Test

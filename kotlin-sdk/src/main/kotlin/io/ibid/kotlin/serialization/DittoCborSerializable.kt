@@ -69,6 +69,8 @@ sealed class DittoCborSerializable(content: Any?) : DittoValue(content) {
         Fields<DittoCborSerializable, DittoCborSerializable>(java.util.Collections.unmodifiableMap(value)) {
         /** Tells a missing field from a null. */
         fun containsKey(key: String): Boolean = value.containsKey(Utf8String(key))
+
+        operator fun contains(key: String): Boolean = containsKey(key)
     }
 
     class ArrayValue(val value: List<DittoCborSerializable> = emptyList()) :
