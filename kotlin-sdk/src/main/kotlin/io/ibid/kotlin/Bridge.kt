@@ -59,7 +59,8 @@ internal class Bridge(val ditto: io.ibid.Ditto, dispatcher: CoroutineContext) {
         if (isClosed) throw DittoException.FatalException("store/closed", closedMessage)
         val submitted = CompletableFuture.supplyAsync({ call().toCompletableFuture() }, context[transactionKey]?.thread ?: queue)
         try {
-            return translating { submitted.thenComposeAsync({ it }, workers).await() }
+            // thenComposeAsync would skip the executor for a failure.
+            return translating { submitted.whenCompleteAsync({ _, _ -> }, workers).thenCompose { it }.await() }
         } catch (cancellation: CancellationException) {
             submitted.thenAcceptAsync({ abandon(it) }, workers)
             throw cancellation

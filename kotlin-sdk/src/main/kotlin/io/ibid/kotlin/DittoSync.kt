@@ -7,6 +7,8 @@ import io.ibid.kotlin.serialization.plainMapOf
 import java.util.concurrent.ConcurrentHashMap
 import java.util.concurrent.atomic.AtomicReference
 import kotlinx.coroutines.flow.Flow
+import kotlinx.coroutines.flow.distinctUntilChanged
+import kotlinx.coroutines.flow.map
 
 /** Controls sync. A peer receives the documents that its subscriptions select. */
 class DittoSync internal constructor(private val bridge: Bridge, private val store: DittoStore) {
@@ -82,8 +84,9 @@ class DittoSync internal constructor(private val bridge: Bridge, private val sto
     }
 
     /** The local work that no server has yet, or no other peer where there is no server. */
-    fun observeUndelivered(): Flow<List<DittoUndelivered>> =
-        store.observe("SELECT * FROM system:undelivered") { result -> result.items.map { DittoUndelivered(it.value) } }
+    fun observeUndelivered(): Flow<List<DittoUndelivered>> = store.observe("SELECT * FROM system:undelivered")
+        .map { result -> result.items.map { DittoUndelivered(it.value) } }
+        .distinctUntilChanged()
 }
 
 /** A registered subscription. Closing it keeps the documents that have arrived. */

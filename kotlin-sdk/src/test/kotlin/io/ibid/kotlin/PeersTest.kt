@@ -47,7 +47,8 @@ class PeersTest : Databases() {
         denied.join()
         other.presence.peerMetadata = mapOf("role" to "till").toDittoJson()
 
-        val peer = ditto.presence.observe().first { it.remotePeers.firstOrNull()?.deviceName == "Till 2" }.remotePeers.single()
+        val peer = ditto.presence.observe().first { graph -> graph.remotePeers.any { it.peerMetadata.isNotEmpty() } }.remotePeers.single()
+        assertThat(peer.deviceName).isEqualTo("Till 2")
         assertThat(peer.peerMetadata.toString()).isEqualTo("{role=till}")
         assertThat(peer.connections.single().connectionType).isEqualTo(DittoConnectionType.AccessPoint)
         ditto.sync.awaitSynced(store.insert("a").commitId!!, peer.peerKey)
