@@ -2,6 +2,7 @@ package io.ibid.kotlin
 
 import io.ibid.kotlin.serialization.argumentsOf
 import io.ibid.kotlin.serialization.plainMapOf
+import kotlin.reflect.KFunction1
 
 /**
  * The values of a statement's `:names`: a map with string keys, or a `Dictionary`. A value is null, a boolean, number, string, character,
@@ -35,6 +36,9 @@ sealed class DittoQueryExecuting {
 
     suspend inline fun <reified A, T> execute(query: String, arguments: A, noinline handler: suspend (DittoQueryResult) -> T): T =
         execute(query, argumentsOf(arguments), handler)
+
+    /** Without this overload, a reference to a function that does not suspend would be taken for the arguments. */
+    suspend fun <T> execute(query: String, handler: KFunction1<DittoQueryResult, T>): T = handler(execute(query))
 
     /** The same as [execute] without a handler. */
     suspend fun executeRaw(query: String, arguments: DittoArguments? = null): DittoQueryResult = execute(query, arguments)

@@ -38,7 +38,11 @@ class StoreTest : Databases() {
         val byId = "SELECT * FROM cars WHERE _id = :id"
         val map = mapOf("id" to "a")
         val handler: suspend (DittoQueryResult) -> List<String> = { it.ids }
+
+        fun idsOf(result: DittoQueryResult) = result.ids
         val results = listOf(
+            store.execute(all, ::idsOf),
+            store.execute(all) { _ -> store.ids() },
             store.execute(all, handler),
             store.observe(all, handler).first(),
             store.execute(all) { it.ids },
