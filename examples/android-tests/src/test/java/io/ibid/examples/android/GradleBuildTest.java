@@ -72,14 +72,14 @@ class GradleBuildTest {
                 .doesNotContain("rocksdb", "kotlin-reflect");
         assertThat(build.resolve("outputs/mapping/release/configuration.txt"))
                 .content()
-                .contains("io.ibid.peer.Release")
+                .contains("io.ibid.peer.Release", "io.ibid.android.ContextProvider")
                 .doesNotContain("-ignorewarnings");
     }
 
     @Test
     void the_screen_passes_its_tests() {
         assertThat(output.lines().filter(line -> line.matches("ScreenTest > .* PASSED")))
-                .hasSize(3);
+                .hasSize(2);
     }
 
     @Test

@@ -2,7 +2,7 @@ package com.example.tasks
 
 import android.Manifest.permission.ACCESS_LOCAL_NETWORK
 import android.content.pm.PackageManager.PERMISSION_DENIED
-import android.content.pm.PackageManager.PERMISSION_GRANTED
+import android.os.Build
 import android.os.Looper
 import androidx.compose.ui.test.SemanticsMatcher
 import androidx.compose.ui.test.hasText
@@ -12,6 +12,9 @@ import androidx.compose.ui.test.junit4.createAndroidComposeRule
 import androidx.compose.ui.test.onNodeWithText
 import androidx.compose.ui.test.performClick
 import androidx.compose.ui.test.performTextInput
+import androidx.lifecycle.Lifecycle
+import io.ibid.kotlin.DittoInitializer
+import io.ibid.kotlin.transports.DittoSyncPermissions
 import kotlinx.coroutines.runBlocking
 import org.junit.After
 import org.junit.Assert.assertEquals
@@ -25,6 +28,13 @@ import org.robolectric.annotation.Config
 /** Has no credentials, so that a test never writes to your real list. */
 class OfflineApplication : TasksApplication() {
     override fun asset(name: String) = null
+
+    /** Unlike Android, Robolectric neither starts Ibid's provider nor grants the permissions that need no dialog. */
+    override fun onCreate() {
+        DittoInitializer.initialize(this)
+        (DittoSyncPermissions(this).requiredPermissions() - ACCESS_LOCAL_NETWORK).forEach { shadowOf(this).grantPermissions(it) }
+        super.onCreate()
+    }
 }
 
 @RunWith(RobolectricTestRunner::class)
@@ -36,8 +46,11 @@ class ScreenTest {
     @After
     fun close() = runBlocking { (screen.activity.application as TasksApplication).ditto.await().closeAndJoin() }
 
+    /** One test, because AndroidX would give the first test's Application to every later ViewModel. */
     @Test
-    fun a_task_is_added_ticked_off_and_removed() {
+    fun the_list_works_and_the_permission_is_offered_until_it_is_granted() {
+        val needsPermission = Build.VERSION.SDK_INT >= 37
+        if (needsPermission) denyPermission()
         add("milk")
         await(hasText("not synced"))
         screen.onNode(isOff()).performClick()
@@ -45,14 +58,7 @@ class ScreenTest {
         screen.onNodeWithText("Remove").performClick()
         await(hasText("milk"), count = 0)
         await(hasText("Not synced: 1"))
-    }
-
-    @Test
-    @Config(sdk = [37])
-    fun the_permission_is_offered_until_it_is_granted() {
-        requestPermission(PERMISSION_DENIED)
-        add("milk")
-        requestPermission(PERMISSION_GRANTED)
+        if (needsPermission) grantPermissionInSettings()
         await(hasText("Find nearby devices"), count = 0)
     }
 
@@ -63,13 +69,17 @@ class ScreenTest {
     }
 
     @Suppress("DEPRECATION") // Android delivers the user's answer through this method
-    private fun requestPermission(answer: Int) {
+    private fun denyPermission() {
         screen.onNodeWithText("Find nearby devices").performClick()
-        val activity = shadowOf(screen.activity)
-        val request = activity.lastRequestedPermission
+        val request = shadowOf(screen.activity).lastRequestedPermission
         assertEquals(listOf(ACCESS_LOCAL_NETWORK), request.requestedPermissions.toList())
-        if (answer == PERMISSION_GRANTED) activity.grantPermissions(ACCESS_LOCAL_NETWORK)
-        screen.activity.onRequestPermissionsResult(request.requestCode, request.requestedPermissions, intArrayOf(answer))
+        screen.activity.onRequestPermissionsResult(request.requestCode, request.requestedPermissions, intArrayOf(PERMISSION_DENIED))
+    }
+
+    private fun grantPermissionInSettings() {
+        screen.onNodeWithText("Find nearby devices").assertExists()
+        shadowOf(screen.activity).grantPermissions(ACCESS_LOCAL_NETWORK)
+        screen.activityRule.scenario.moveToState(Lifecycle.State.STARTED).moveToState(Lifecycle.State.RESUMED)
     }
 
     private fun await(matcher: SemanticsMatcher, count: Int = 1) = screen.waitUntil(matcher.description, 120_000) {
