@@ -23,6 +23,7 @@ shop        /ShopDayTest                      a day of two shops on real process
 kills       KillTest|FaultsTest               kills and other faults of real processes
 processes   ^acceptance/.*/processes/         large changes, full disks and damaged folders
 console     ^acceptance/.*/console/           the console in a browser, also with a million documents
+android     ^(examples/)?android              the Android example under Robolectric, and built by Gradle and R8
 archives    ^distribution/                    the archives and the libraries of a fresh clone
 rest        .                                 the server, Keycloak, commands and examples'
 
@@ -51,7 +52,7 @@ computing='^(core|simulation)/'
 
 # The steps "libraries" and "programs" take about the same time.
 run_suite() {
-  local libraries='^(peer|server|cluster)/'
+  local libraries='^(peer|server|cluster|kotlin-sdk)/'
   start_tests computing default-test 10 < <(test_sources | grep -E "$computing")
   start_tests libraries default-test 0 < <(test_sources | grep -E "$libraries")
   start_tests programs default-test 0 < <(test_sources | grep -v -E "$computing|$libraries")

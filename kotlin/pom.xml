@@ -12,8 +12,6 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <kotlin>2.2.21</kotlin>
-    <coroutines>1.10.2</coroutines>
     <!-- A daemon would start a second JVM and outlive the build. -->
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <ibid.test.jvms>1</ibid.test.jvms>
@@ -77,8 +75,8 @@
                 <goals><goal>jar</goal></goals>
                 <configuration>
                   <classifier>javadoc</classifier>
-                  <classesDirectory>${project.basedir}/../docs/guide</classesDirectory>
-                  <includes><include>kotlin.md</include></includes>
+                  <classesDirectory>${project.basedir}/../docs/reference</classesDirectory>
+                  <includes><include>kotlin-extensions.md</include></includes>
                 </configuration>
               </execution>
             </executions>

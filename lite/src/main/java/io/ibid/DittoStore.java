@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +98,7 @@ public final class DittoStore implements DittoQueryExecuting {
     }
 
     /**
-     * Runs a statement.
+     * Runs a statement. Cancelling the stage's future stops a SELECT, and no other statement.
      *
      * @param query DQL, with {@code :name} in place of values
      * @param arguments the values by parameter name, without the colon; null or an empty map for none. A value is null, a string, a number,
@@ -211,6 +212,21 @@ public final class DittoStore implements DittoQueryExecuting {
             String query, @Nullable Map<String, ?> arguments, DittoChangeListenerWithNextSignal listener)
             throws DittoException {
         return observers.addWithSignal(query, arguments, listener);
+    }
+
+    /**
+     * {@link #registerObserver(String, Map, DittoChangeListenerWithNextSignal)} with a handler for failures of the query.
+     *
+     * @param onFailure replaces the log and the default uncaught exception handler, for example when a result exceeds the memory limit. It
+     *     must not throw. The query runs again after the next change
+     */
+    public DittoStoreObserver registerObserver(
+            String query,
+            @Nullable Map<String, ?> arguments,
+            DittoChangeListenerWithNextSignal listener,
+            Consumer<Throwable> onFailure)
+            throws DittoException {
+        return observers.addWithFailures(query, arguments, listener, onFailure);
     }
 
     /** {@link #registerObserver(String, Map, DittoChangeListenerWithDiff)}. */
