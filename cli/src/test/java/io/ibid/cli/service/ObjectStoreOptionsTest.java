@@ -1,6 +1,5 @@
 package io.ibid.cli.service;
 
-import java.net.InetAddress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +11,7 @@ import com.sun.net.httpserver.HttpServer;
 import io.ibid.cluster.objects.ObjectStoreSettings;
 import io.ibid.cluster.objects.store.ObjectStore;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
