@@ -52,7 +52,7 @@ computing='^(core|simulation)/'
 
 # The steps "libraries" and "programs" take about the same time.
 run_suite() {
-  local libraries='^(peer|server|cluster|kotlin-sdk)/'
+  local libraries='^(peer|server|cluster|kotlin-sdk|android|examples)/'
   start_tests computing default-test 10 < <(test_sources | grep -E "$computing")
   start_tests libraries default-test 0 < <(test_sources | grep -E "$libraries")
   start_tests programs default-test 0 < <(test_sources | grep -v -E "$computing|$libraries")
