@@ -28,6 +28,9 @@ final class ProcessorTurns {
     private static final long BURST_NS = TimeUnit.MICROSECONDS.toNanos(100);
     private static final long PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(20);
 
+    /** The pause of a credential that has more long reads than processors, so that they would never leave one idle. */
+    private static final long CROWDED_PAUSE_NS = TimeUnit.MICROSECONDS.toNanos(300);
+
     /** For so long after a short statement, the long reads of other credentials run in bursts. */
     private static final long BURSTS_AFTER_SHORT_NS = TimeUnit.MILLISECONDS.toNanos(20);
 
@@ -98,6 +101,7 @@ final class ProcessorTurns {
             }
             running.add(next);
             next.grantedNs = now;
+            next.pauseNs = waiting.hasWaiter(next.client) ? CROWDED_PAUSE_NS : PAUSE_NS;
             next.phase = Phase.GRANTED;
             LockSupport.unpark(next.thread);
         }
@@ -119,6 +123,7 @@ final class ProcessorTurns {
         private volatile Phase phase = Phase.BEGUN;
         private long sliceBeganNs;
         private long burstEndsNs;
+        private volatile long pauseNs = PAUSE_NS;
 
         // Guarded by the enclosing instance.
         private @Nullable Thread thread;
@@ -172,16 +177,16 @@ final class ProcessorTurns {
             }
         }
 
-        /** A burst is no shorter than the pause before it, so that a read still advances where timers are coarse. */
+        /** A burst is no shorter than the oversleeping before it, so that a read still advances where timers are coarse. */
         private void pauseAfterBurst(long now) {
             if (phase != Phase.LATER_SLICE || now - burstEndsNs < 0) {
                 return;
             }
             Activity last = lastShortStatement;
             if (last != null && last.isOfOtherThan(client, now - BURSTS_AFTER_SHORT_NS)) {
-                LockSupport.parkNanos(this, PAUSE_NS);
+                LockSupport.parkNanos(this, pauseNs);
                 long pausedNs = System.nanoTime() - now;
-                burstEndsNs = now + pausedNs + Math.max(BURST_NS, pausedNs);
+                burstEndsNs = now + pausedNs + Math.max(BURST_NS, pausedNs - pauseNs);
                 sliceBeganNs += pausedNs;
             }
         }
