@@ -93,7 +93,9 @@ class GradleBuildTest {
                     .sum();
             System.out.printf(
                     "The APK has %,d bytes, of which %,d are Conscrypt's native code%n", Files.size(apk), nativeBytes);
-            assertThat(Files.size(apk) - nativeBytes).isLessThan(3_000_000);
+            // The AAR has no resources, so these are Compose's.
+            long resourceBytes = zip.getEntry("resources.arsc").getCompressedSize();
+            assertThat(Files.size(apk) - nativeBytes - resourceBytes).isLessThan(3_000_000);
         }
         assertThat(Command.of(Programs.require("apksigner"), "verify", "--verbose", apk)
                         .output())
