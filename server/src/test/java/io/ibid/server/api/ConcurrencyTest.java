@@ -48,7 +48,9 @@ final class ConcurrencyTest {
             for (int i = 0; i < 3; i++) {
                 more.add(server.client.sendAsync(server.post("ROWS 0 0").build(), BodyHandlers.ofString()));
             }
-            CompletableFuture.anyOf(more.toArray(CompletableFuture[]::new)).get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS);
+            Wait.until(
+                    "all requests but the queued one are answered",
+                    () -> more.stream().filter(CompletableFuture::isDone).count() == 2);
             assertThat(server.client
                             .send(server.post("ROWS 0 0").build(), BodyHandlers.ofString())
                             .headers()
