@@ -114,6 +114,9 @@
     <ibid.test.heap>1g</ibid.test.heap>
     <ibid.test.timeout>15 m</ibid.test.timeout>
     <ibid.unsafe/>
+    <!-- Kotlin's modules share one warm compiler, which ends with the build. Inside Maven, every compilation would load the compiler anew. -->
+    <kotlin.compiler.daemon.jvmArgs>XX:TieredStopAtLevel=1,Xmx1g</kotlin.compiler.daemon.jvmArgs>
+    <kotlin.compiler.daemon.shutdownDelayMs>0</kotlin.compiler.daemon.shutdownDelayMs>
     <!-- Matters of taste in which this code has another one: Value.Float is a value of our data model, and so on. The last one crashes on an empty text. -->
     <errorprone.off>-Xep:JavaLangClash:OFF -Xep:MissingSummary:OFF -Xep:StringSplitter:OFF -Xep:EffectivelyPrivate:OFF -Xep:InlineMeSuggester:OFF -Xep:EnumOrdinal:OFF -Xep:OperatorPrecedence:OFF -Xep:DoNotCallSuggester:OFF -Xep:NonApiType:OFF -Xep:ArrayRecordComponent:OFF -Xep:StringConcatToTextBlock:OFF</errorprone.off>
     <!-- The costliest of those that look for libraries and annotations which nobody here uses: an eighth of the compiler's time. -->

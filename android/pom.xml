@@ -14,7 +14,6 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <ibid.test.jvms>1</ibid.test.jvms>
   </properties>
 

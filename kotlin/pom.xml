@@ -12,8 +12,6 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <!-- A daemon would start a second JVM and outlive the build. -->
-    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <ibid.test.jvms>1</ibid.test.jvms>
   </properties>
 

@@ -14,7 +14,6 @@
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <ibid.test.jvms>1</ibid.test.jvms>
     <example>${project.basedir}/../android/app/src/main/kotlin/com/example/tasks</example>
   </properties>
