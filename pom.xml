@@ -451,7 +451,11 @@
     <profile>
       <id>quick</id>
       <activation><property><name>ibid.quick</name></property></activation>
-      <properties><ibid.tags.excluded>long | slow</ibid.tags.excluded></properties>
+      <properties>
+        <ibid.tags.excluded>long | slow</ibid.tags.excluded>
+        <!-- A new commit id in lite's jar would make every later module compile again. -->
+        <maven.gitcommitid.skip>true</maven.gitcommitid.skip>
+      </properties>
     </profile>
     <profile>
       <id>unsafe-memory-access</id>

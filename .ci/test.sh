@@ -50,22 +50,31 @@ scaled_sources() {
 # Modules that only compute run at a lower priority. They fill the time in which the others wait, and delay no timer.
 computing='^(core|simulation)/'
 
+# Most modules compile one after the other, so the core's tests run beside them. The core is complete when Maven turns to lite.
+start_core_tests() {
+  local build=$1
+  while kill -0 "$build" 2>/dev/null && ! grep -q -s '@ ibid-lite ' "$work/build.log"; do
+    show "building … $((SECONDS - started)) s"
+    sleep 0.5
+  done
+  kill -0 "$build" 2>/dev/null || await_mavens
+  [ -n "$broken" ] || start_tests core default-test 10 -pl core -am < <(test_sources | grep '^core/')
+}
+
 # The steps "libraries" and "programs" take about the same time.
 run_suite() {
   local libraries='^(peer|server|cluster|kotlin-sdk|android|examples)/'
-  start_tests computing default-test 10 < <(test_sources | grep -E "$computing")
+  start_tests simulation default-test 10 < <(test_sources | grep '^simulation/')
   start_tests libraries default-test 0 < <(test_sources | grep -E "$libraries")
   start_tests programs default-test 0 < <(test_sources | grep -v -E "$computing|$libraries")
-  await_mavens computing
+  await_mavens core simulation
   start_tests alone alone 0 < <(test_sources | grep '^acceptance/')
   await_mavens
 }
 
-# Fast tests cost less than warming up their JVM, so each module gets only one.
 run_quick() {
   local serving='^(server|cluster|transfer|bench)/'
-  options+=(-Dibid.test.jvms=1)
-  start_tests computing default-test 0 < <(test_sources | grep -E "$computing")
+  start_tests simulation default-test 0 < <(test_sources | grep '^simulation/')
   start_tests serving default-test 0 < <(test_sources | grep -E "$serving")
   start_tests others default-test 0 < <(test_sources | grep -v -E "$computing|$serving")
   await_mavens
@@ -107,7 +116,7 @@ start_tests() {
   start_maven "$step" "$niceness" -Dmaven.test.failure.ignore=true -Dsurefire.includesFile="$classes" "$@" jar:jar "surefire:test@$execution"
 }
 
-# Waits for all started steps but $1, and notes their times. Sets broken if a Maven failed.
+# Waits for all started steps but the named ones, and notes their times. Sets broken if a Maven failed.
 await_mavens() {
   local job pid step since left awaited=$running
   while [ -n "$awaited" ]; do
@@ -116,7 +125,7 @@ await_mavens() {
       IFS=: read -r pid step since <<<"$job"
       if kill -0 "$pid" 2>/dev/null; then
         left="$left $job"
-        [ "$step" = "${1:-}" ] || awaited=1
+        [[ " ${*:-} " = *" $step "* ]] || awaited=1
         continue
       fi
       wait "$pid" || broken=1
@@ -238,7 +247,8 @@ run_tests() {
   local options=() quick= long= part= running= broken=
   while [ $# -gt 0 ]; do
     case $1 in
-      --quick) options+=(-Dfast -Dibid.quick=true) quick=1 reports=target/fast/surefire-reports ;;
+      # Fast tests cost less than warming up their JVM, so each module gets only one.
+      --quick) options+=(-Dfast -Dibid.quick=true -Dibid.test.jvms=1) quick=1 reports=target/fast/surefire-reports ;;
       --long)
         options+=(-Dibid.long=true) long=1
         case ${2:--} in -*) ;; *) part=$2 && shift ;; esac
@@ -260,9 +270,16 @@ run_tests() {
   rm -rf "$work" "$root"/*/"$reports" "$root"/examples/*/"$reports"
   mkdir "$work" && : >"$log" || fail "cannot write to $home"
   start_maven build 0 -T2 -DskipTests verify
-  await_mavens
-  if [ -z "$broken" ]; then
-    if [ -n "$part" ]; then run_part "$part"; elif [ -n "$quick" ]; then run_quick; else run_suite; fi
+  [ -n "$part" ] || start_core_tests $!
+  await_mavens core
+  if [ -n "$broken" ]; then
+    stop_mavens
+  elif [ -n "$part" ]; then
+    run_part "$part"
+  elif [ -n "$quick" ]; then
+    run_quick
+  else
+    run_suite
   fi
   report
   local code=$?

@@ -54,7 +54,7 @@
         <executions>
           <execution>
             <id>versioned-classes</id>
-            <phase>prepare-package</phase>
+            <phase>process-classes</phase>
             <goals><goal>copy-resources</goal></goals>
             <configuration>
               <resources>
