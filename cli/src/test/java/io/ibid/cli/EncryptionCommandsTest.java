@@ -169,6 +169,7 @@ final class EncryptionCommandsTest {
     }
 
     @Test
+    @Tag("long")
     void a_killed_server_and_its_device_leave_nothing_readable() throws Exception {
         Path log = root.resolve("server.log");
         Path temporary = Files.createDirectory(root.resolve("tmp"));

@@ -121,6 +121,7 @@ class ArchiveTest {
 
     /** The first run has the jars of ibid-peer merged, without their service files. */
     @Test
+    @Tag("long")
     void an_app_moves_from_ibid_peer_to_ibid_lite_by_the_command_that_its_error_names() throws Exception {
         compile(Project.writeReadmeProgram(folder.resolve("sources")));
         Path app = Files.createDirectory(folder.resolve("app"));
@@ -192,6 +193,7 @@ class ArchiveTest {
     }
 
     @Test
+    @Tag("long")
     void the_readmes_program_runs_on_the_module_path_of_ibid_lite() throws Exception {
         List<Path> sources = Project.writeReadmeProgram(folder.resolve("sources"));
         Files.writeString(sources.getLast(), Files.readString(sources.getLast()).replace("ibid.peer", "ibid.lite"));
@@ -316,6 +318,7 @@ class ArchiveTest {
 
     /** Each library is loaded only by the feature that needs it, so a missing {@code requires} shows only when that feature runs. */
     @Test
+    @Tag("long")
     void every_library_works_on_the_module_path() throws Exception {
         Path sources = Path.of("src/test/resources/every-library");
         String modulePath =

@@ -47,6 +47,7 @@ class GettingStartedTest {
     }
 
     @Test
+    @Tag("long")
     void two_apps_share_their_notes_across_a_restart_of_the_server() throws Exception {
         String archive = Archive.NAME + ".tar.gz";
         Files.createSymbolicLink(folder.resolve(archive), ARCHIVES.resolve(archive));

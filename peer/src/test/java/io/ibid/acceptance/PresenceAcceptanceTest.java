@@ -275,7 +275,7 @@ class PresenceAcceptanceTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_handler_that_throws_or_does_not_answer_for_10_seconds_denies() throws Exception {
         AtomicInteger failures = new AtomicInteger();
         till.presence.setConnectionRequestHandler(request -> {

@@ -54,6 +54,7 @@ class TogetherAcceptanceTest {
     }
 
     @Test
+    @Tag("long")
     void an_instance_of_another_process_gets_a_document_and_answers() throws Exception {
         Ditto here = peers.open("here");
         here.sync.registerSubscription("SELECT * FROM orders");

@@ -252,7 +252,7 @@ class TransactionsAcceptanceTest extends OneInstance {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void close_waits_ten_seconds_for_a_transaction_and_then_rolls_it_back() throws Exception {
         CountDownLatch inside = new CountDownLatch(1);
         CompletionStage<DittoTransaction.Result<Integer>> endless = ditto.getStore()

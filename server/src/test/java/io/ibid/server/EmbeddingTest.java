@@ -22,6 +22,7 @@ final class EmbeddingTest {
     }
 
     @Test
+    @Tag("long")
     void an_application_keeps_its_own_serial_filter() throws Exception {
         assertThat(runApplication("-Djdk.serialFilter=maxdepth=20")).contains("filter: maxdepth=20");
     }

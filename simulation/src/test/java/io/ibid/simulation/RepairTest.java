@@ -97,7 +97,7 @@ class RepairTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void any_number_of_stale_copies_is_repaired_in_one_session() {
         List<String> ids = ids(21_000);
         SimulatedPeer friend = friendWithStaleCopies(ids);

@@ -200,9 +200,9 @@ class ResumeTest extends SessionFixture {
         }
     }
 
-    @Tag("slow")
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
+    @Tag("long")
     void many_small_documents_resume(boolean areEvicted) {
         meetAndPart("SELECT * FROM `boats`");
         writeSmallDocuments(device, "c", 8_000);

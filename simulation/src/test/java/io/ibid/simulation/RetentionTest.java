@@ -107,7 +107,7 @@ class RetentionTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_remote_peer_that_is_connected_all_the_time_is_not_forgotten() {
         connect();
         set(device, "peer_state_retention_days", Value.of(2));
@@ -119,7 +119,7 @@ class RetentionTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_sender_that_never_comes_back_holds_back_no_evictions() {
         connect();
         set(device, "peer_state_retention_days", Value.of(4));
@@ -176,7 +176,7 @@ class RetentionTest extends SessionFixture {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void a_deletion_waits_for_a_server_although_the_server_itself_is_forgotten() {
         connect();
         set(device, "peer_state_retention_days", Value.of(10));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebElement;
@@ -142,6 +143,7 @@ class ConsoleGridTest {
     }
 
     @Test
+    @Tag("long")
     void columns_are_resized_and_hidden_and_stay_so() {
         String id = "warehouse-north/aisle-17/shelf-4/2031-05-17T08:00:00Z/item-";
         data.insert(

@@ -65,6 +65,7 @@ class ConsoleMeshTest {
     }
 
     @Test
+    @Tag("long")
     void devices_appear_keep_their_places_and_can_be_found(ConsoleBrowser browser) {
         browser.open(site, "/mesh");
         browser.awaitText("No device has connected yet");

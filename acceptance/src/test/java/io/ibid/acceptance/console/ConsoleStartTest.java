@@ -51,6 +51,7 @@ class ConsoleStartTest {
     }
 
     @Test
+    @Tag("long")
     void the_commands_start_a_peer_whose_own_console_connects_an_app(ConsoleBrowser browser, Site shared)
             throws Exception {
         Programs.require("curl");

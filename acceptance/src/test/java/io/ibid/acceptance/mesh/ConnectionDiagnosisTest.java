@@ -132,6 +132,7 @@ class ConnectionDiagnosisTest {
 
     /** An HTTP server does this while it waits for the end of a request line. */
     @Test
+    @Tag("long")
     void a_local_program_that_accepts_and_stays_silent() throws Exception {
         try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
             peer("till").start("127.0.0.1:" + silent.getLocalPort()).awaitCauses(Cause.WRONG_ADDRESS);

@@ -58,6 +58,7 @@ class LoginDiagnosisTest extends LoginFixture {
     }
 
     @Test
+    @Tag("long")
     void a_server_that_is_down_or_named_by_the_wrong_port() throws IOException {
         withToken(fixture.peer("till"), "http://" + Fixture.closedPort(), "right")
                 .awaitCauses(Cause.SERVER_UNREACHABLE);
@@ -76,6 +77,7 @@ class LoginDiagnosisTest extends LoginFixture {
     }
 
     @Test
+    @Tag("long")
     void an_expired_login() throws IOException {
         lifetimeSeconds = 2;
         Member till = logIn(fixture.peer("till").subscribe(CARS)).start(url);

@@ -43,6 +43,7 @@ class ShopPathsTest extends LoginFixture {
     }
 
     @Test
+    @Tag("long")
     void tills_that_are_chained_in_turn_connect_to_their_own_shop() throws IOException {
         List<Member> tills = new ArrayList<>();
         for (int i = 0; i < 6; i++) {

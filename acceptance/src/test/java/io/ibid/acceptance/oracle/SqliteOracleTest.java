@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 @Tag("slow")
 class SqliteOracleTest {
     private static final boolean LONG = Boolean.getBoolean("ibid.long");
-    private static final int STATEMENTS = LONG ? 50_000 : 2_500;
+    private static final int STATEMENTS = LONG ? 50_000 : 1_000;
     /** One document in so many, since most statements read all of them. */
     private static final int SHARE = LONG ? 4 : 20;
 

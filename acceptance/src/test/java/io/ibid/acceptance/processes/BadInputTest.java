@@ -147,6 +147,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag("long")
     void a_peer_of_another_database_is_turned_away_and_told_so_and_gets_nothing() throws Exception {
         pair.server().http().require("INSERT INTO things DOCUMENTS ({'_id': 'secret'}) ON ID CONFLICT DO NOTHING");
         try (Child stranger = Child.start(
@@ -200,6 +201,7 @@ class BadInputTest {
     }
 
     @Test
+    @Tag("long")
     void a_port_in_use_is_named_be_it_for_http_or_for_peers() throws Exception {
         String data = Files.createTempDirectory(folder, "other").toString();
         String http = "127.0.0.1:" + pair.server().http().port();

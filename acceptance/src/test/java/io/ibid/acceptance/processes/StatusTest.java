@@ -52,6 +52,7 @@ class StatusTest {
 
     @Test
     @Tag("alone") // a broken link shows within five seconds
+    @Tag("long")
     void an_app_sees_when_the_server_is_gone_and_what_waits_for_it() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");
@@ -91,6 +92,7 @@ class StatusTest {
     }
 
     @Test
+    @Tag("long")
     void rows_of_sync_have_the_fields_that_tools_expect() throws Exception {
         try (Team team = new Team(folder)) {
             Child server = team.server("server");

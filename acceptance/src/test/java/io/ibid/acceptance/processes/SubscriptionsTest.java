@@ -104,6 +104,7 @@ class SubscriptionsTest {
     }
 
     @Test
+    @Tag("long")
     void a_subscription_that_cannot_be_is_refused_with_its_reason() throws Exception {
         try (Team team = new Team(folder)) {
             Child peer = team.peer("peer");

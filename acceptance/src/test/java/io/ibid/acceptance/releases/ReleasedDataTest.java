@@ -84,6 +84,7 @@ class ReleasedDataTest {
 
     @ParameterizedTest
     @FieldSource("RELEASES")
+    @Tag("long")
     void a_servers_folder_is_whole_after_a_conversion_a_backup_and_a_restore(String release) throws Exception {
         unpack(release, "single");
         ibid("convert", "--data", fixture.resolve("data"), "--to", "sorted-files");

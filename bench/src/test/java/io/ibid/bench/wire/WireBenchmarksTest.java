@@ -74,7 +74,7 @@ class WireBenchmarksTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void more_hops_take_longer_than_one() throws Exception {
         assertThat(new HopsBenchmark("wire/test", 3, 3, 10)
                         .run(settings())

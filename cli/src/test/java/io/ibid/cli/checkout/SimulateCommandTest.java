@@ -45,7 +45,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void the_trace_of_a_storm_tells_what_it_strikes_at() {
         assertThat(run("simulate", "--seed", "137", "--storm", "--trace")).isZero();
 
@@ -78,7 +78,7 @@ class SimulateCommandTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void the_long_form_runs_many_seeds_and_one_run_of_many_peers_and_says_how_far_it_is() {
         assertThat(run("simulate", "--long", "--seeds", "7..9", "--peers", "2")).isZero();
         assertThat(out.toString().lines())

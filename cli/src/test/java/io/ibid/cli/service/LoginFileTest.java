@@ -14,6 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 final class LoginFileTest {
     @Test
+    @Tag("long")
     void a_peer_reads_its_login_file_again_for_each_login(@TempDir Path folder) throws Exception {
         Path file = Files.writeString(folder.resolve("login"), Logins.DEVELOPMENT + ":outdated\n");
         Path log = folder.resolve("peer.log");

@@ -20,6 +20,7 @@ class PlantedFaultTest {
 
     @ParameterizedTest
     @EnumSource(PlanFault.class)
+    @Tag("long")
     void a_mistake_of_the_planner_is_found(PlanFault fault) {
         Iterable<OracleCase> cases =
                 fault == PlanFault.SPANS_NOT_MERGED ? OracleCase.merging(0, CASES_MAX) : OracleCase.all(0, CASES_MAX);
@@ -29,6 +30,7 @@ class PlantedFaultTest {
 
     @ParameterizedTest
     @EnumSource(SourceFault.class)
+    @Tag("long")
     void a_mistake_of_the_indexes_is_found(SourceFault fault) {
         assertThat(isFound(OracleCase.all(0, CASES_MAX), each -> true, fault::in, UnaryOperator.identity()))
                 .isTrue();

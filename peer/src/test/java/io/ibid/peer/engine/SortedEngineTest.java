@@ -26,6 +26,7 @@ class SortedEngineTest {
     private static final int KEYS = 3_000;
 
     @Test
+    @Tag("long")
     void stores_that_are_used_one_after_another_share_the_budget_and_return_all_of_it(@TempDir Path folder)
             throws Exception {
         Command.Result result = Command.java(

@@ -26,6 +26,7 @@ class MeshOverTcpTest {
     private final SplittableRandom random = new SplittableRandom(SEED);
 
     @Test
+    @Tag("long")
     void a_mesh_of_twenty_agrees_on_everything_that_anybody_wrote() {
         agree(20, 10, 15);
     }

@@ -120,6 +120,7 @@ final class QuietDevicesTest {
     }
 
     @Test
+    @Tag("long")
     void idle_devices_renew_their_logins_without_a_warning_a_finding_a_commit_or_a_reconnect() throws Exception {
         startDevice("till", "SELECT * FROM orders");
         startDevice("kitchen", "SELECT * FROM orders WHERE open");

@@ -80,7 +80,7 @@ class PatternTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long")
     void any_expression_compiles_quickly_or_not_at_all() {
         Random random = new Random(4);
         for (int round = 0; round < ROUNDS / 4; round++) {
