@@ -43,8 +43,8 @@ final class ServiceRecords {
         this.addresses =
                 addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size())); // all records must fit one packet
         this.records = records(TTL_SECONDS);
-        this.announcement = encode(new DNSOutgoing(RESPONSE), records);
-        this.goodbye = encode(new DNSOutgoing(RESPONSE), records(0));
+        this.announcement = PacketEncoder.encode(withAnswers(new DNSOutgoing(RESPONSE), records));
+        this.goodbye = withAnswers(new DNSOutgoing(RESPONSE), records(0)).data();
     }
 
     private List<DNSRecord> records(int ttl) throws IOException {
@@ -66,11 +66,11 @@ final class ServiceRecords {
         return all;
     }
 
-    private static byte[] encode(DNSOutgoing message, List<DNSRecord> answers) throws IOException {
+    private static DNSOutgoing withAnswers(DNSOutgoing message, List<DNSRecord> answers) throws IOException {
         for (DNSRecord answer : answers) {
             message.addAnswer(answer, 0);
         }
-        return message.data();
+        return message;
     }
 
     String name() {
@@ -90,7 +90,7 @@ final class ServiceRecords {
                             SERVICE_TYPE, CLASS_IN, false, answer.ttlSeconds(), answer.name() + "." + SERVICE_TYPE),
                     0);
         }
-        return query.data();
+        return PacketEncoder.encode(query);
     }
 
     byte[] announcement() {
@@ -131,6 +131,6 @@ final class ServiceRecords {
         for (DNSQuestion question : query.dns().getQuestions()) {
             response.addQuestion(question);
         }
-        return encode(response, records(UNICAST_TTL_SECONDS));
+        return withAnswers(response, records(UNICAST_TTL_SECONDS)).data();
     }
 }
