@@ -63,7 +63,7 @@ start_core_tests() {
 
 # The steps "libraries" and "programs" take about the same time.
 run_suite() {
-  local libraries='^(peer|server|cluster|kotlin-sdk|android|examples)/'
+  local libraries='^(peer|server|cluster|kotlin-sdk|examples)/'
   start_tests simulation default-test 10 < <(test_sources | grep '^simulation/')
   start_tests libraries default-test 0 < <(test_sources | grep -E "$libraries")
   start_tests programs default-test 0 < <(test_sources | grep -v -E "$computing|$libraries")
