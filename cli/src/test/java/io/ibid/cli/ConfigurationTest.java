@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -186,6 +187,7 @@ class ConfigurationTest {
             api-key:SECRET;http: x                | line 3: invalid YAML
             ---;api-key: SECRET                   | line 2: invalid YAML: the file must hold a single document
             """)
+    @Tag("slow")
     void a_mistake_is_refused_with_its_line_and_without_the_secret(String lines, String expected) throws IOException {
         String file = write("a.yaml", "data: d\n" + lines.replace(';', '\n').replace("SECRET", SECRET));
         assertThat(refusal("peer", "--config", file))

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -72,6 +73,7 @@ class MainTest {
 
     @ParameterizedTest
     @MethodSource("commands")
+    @Tag("slow")
     void every_command_explains_itself_with_an_example(String name) {
         assertThat(run(name, "--help")).isZero();
         assertThat(out.toString()).startsWith("Usage: ./ibid " + name);
@@ -81,6 +83,7 @@ class MainTest {
 
     @ParameterizedTest
     @MethodSource("commands")
+    @Tag("slow")
     void every_command_refuses_an_option_that_it_does_not_know(String name) {
         assertThat(run(name, "--no-such-option")).isEqualTo(2);
         assertThat(err.toString()).startsWith("error: ");

@@ -279,6 +279,7 @@ class SyncingDataTest {
     }
 
     @Test
+    @Tag("slow")
     void remove_deletes_everywhere() throws Exception {
         ditto.startSync();
         subscription = ditto.collection("cars").findAll().subscribe();

@@ -52,6 +52,7 @@ class BackfillTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void a_backfill_that_breaks_off_goes_on_where_it_was() {
         lab = Lab.slow(1_000_000);
         serverWithBikes();
@@ -69,6 +70,7 @@ class BackfillTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void it_goes_on_after_a_restart_of_the_sender_too() {
         lab = Lab.slow(1_000_000);
         serverWithBikes();
@@ -82,6 +84,7 @@ class BackfillTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void changes_and_deletions_of_the_time_between_are_not_lost() {
         lab = Lab.slow(1_000_000);
         serverWithBikes();
@@ -202,6 +205,7 @@ class BackfillTest extends SessionFixture {
 
     /** What the sender sent between the question and its answer builds on what did not fit. */
     @Test
+    @Tag("slow")
     void a_document_that_has_to_come_again_may_change_all_the_time() {
         lab = Lab.distant();
         server = lab.peer(true);

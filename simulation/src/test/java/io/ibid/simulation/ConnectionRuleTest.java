@@ -112,6 +112,7 @@ class ConnectionRuleTest {
     }
 
     @Test
+    @Tag("slow")
     void islands_form_and_merge_while_discovery_notices_nothing() {
         List<SimulatedPeer> peers = mesh.peers(10, EVERYTHING);
         discoverEachOther(peers);
@@ -258,6 +259,7 @@ class ConnectionRuleTest {
                 "SELECT * FROM c WHERE shop = 2 | SELECT * FROM c | SELECT * FROM c WHERE shop = 1",
                 "SELECT * FROM c WHERE shop = 2 | SELECT * FROM c WHERE shop = 1 | SELECT * FROM c WHERE paid = 1"
             })
+    @Tag("slow")
     void two_peers_that_want_the_same_documents_are_not_left_apart_by_others(String queries) {
         String[] crowdAndPair = queries.split(" \\| ");
         List<SimulatedPeer> crowd = crowd(crowdAndPair[0]);

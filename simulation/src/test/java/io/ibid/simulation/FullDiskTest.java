@@ -21,6 +21,7 @@ import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage.Fault;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -168,6 +169,7 @@ class FullDiskTest {
 
     @ParameterizedTest
     @EnumSource(Fault.class)
+    @Tag("slow")
     void after_a_long_failure_the_sender_knows_the_cause_and_sync_resumes_within_seconds(Fault fault) {
         start();
         server.disk().inject(fault);

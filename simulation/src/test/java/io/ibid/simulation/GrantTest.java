@@ -37,6 +37,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What logins, their expiry and their revocation do to sync. */
@@ -451,6 +452,7 @@ class GrantTest {
     }
 
     @Test
+    @Tag("slow")
     void the_login_scenario_of_the_simulator_violates_no_invariant() {
         for (int seed = 1; seed <= 3; seed++) {
             SimulationRun.Report report = SimulationRuns.logins(seed);

@@ -73,6 +73,7 @@ class HeldTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void a_sender_that_is_overrun_by_commits_stops_watching_them_and_asks() {
         lab = Lab.crowded();
         server = lab.peer(true);

@@ -7,6 +7,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Where several senders have the same, one sends it and the others only say that they have it. */
@@ -73,6 +74,7 @@ class LazyLinksTest extends SessionFixture {
 
     /** A ring, and a chord for every second one. */
     @Test
+    @Tag("slow")
     void in_a_mesh_of_twenty_too() {
         SplittableRandom random = new SplittableRandom(3);
         List<SimulatedPeer> mesh = new ArrayList<>();
@@ -118,6 +120,7 @@ class LazyLinksTest extends SessionFixture {
 
     /** Each answer to a NEED comes with word of newer changes. */
     @Test
+    @Tag("slow")
     void it_comes_although_the_changes_never_pause() {
         for (int away = 0; away < 3; away++) {
             lab = new Lab();

@@ -9,6 +9,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.scenario.Bias;
 import io.ibid.simulation.scenario.Stage;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A peer that loses the right to a document and gets it back, with other delays, disks and crashes each time. */
@@ -16,6 +17,7 @@ class PermissionTest {
     private static final int SEEDS = 40;
 
     @Test
+    @Tag("slow")
     void what_a_peer_may_not_have_any_more_leaves_it_once_a_server_has_its_changes_and_comes_back_with_the_right() {
         SimulationRuns.inOrder(
                 0,

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -298,6 +299,7 @@ class PresenceTest {
     /** Links break in every way, devices die, forget the time and come back, some for longer than others remember them. */
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+    @Tag("slow")
     void whatever_has_happened_everybody_sees_the_same_when_it_is_over(int seed) {
         SplittableRandom random = new SplittableRandom(seed);
         int count = random.nextInt(3, 12);

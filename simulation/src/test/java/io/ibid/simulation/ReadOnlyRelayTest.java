@@ -652,6 +652,7 @@ class ReadOnlyRelayTest {
     // ---- cost and limits
 
     @Test
+    @Tag("slow")
     void a_server_signs_a_catalogue_in_batches_and_once_for_all_devices() {
         List<byte[]> signed = new ArrayList<>();
         Lab.process(server)

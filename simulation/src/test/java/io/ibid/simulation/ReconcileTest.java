@@ -183,6 +183,7 @@ class ReconcileTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void live_changes_arrive_in_the_middle_of_it() {
         twoCopies(2_000, CARS);
         lab.start(friend, List.of(), CARS);

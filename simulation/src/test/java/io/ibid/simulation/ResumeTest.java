@@ -160,6 +160,7 @@ class ResumeTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void a_document_that_changes_faster_than_it_travels_arrives() {
         connect();
         lab.write(device, t -> Lab.insert(t, "cars", "large", "count", 0, "text", text(2_000_000)));
@@ -283,6 +284,7 @@ class ResumeTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void what_is_spilled_to_the_scratch_storage_resumes_and_is_freed() {
         lab = Lab.slow(BYTES_PER_SECOND, 0);
         meetAndPart(CARS);

@@ -87,6 +87,7 @@ class RetentionTest extends SessionFixture {
 
     /** Its folder still has the token, the server does not know it any more. */
     @Test
+    @Tag("slow")
     void a_device_that_was_off_for_a_month_does_not_bring_back_what_was_deleted_meanwhile() {
         connect();
         insertCars(device, 10);

@@ -92,6 +92,7 @@ class SessionCostTest extends SessionFixture {
 
     /** Its sender has had no time to note where it stands, and would begin from nothing. */
     @Test
+    @Tag("slow")
     void who_is_cut_off_right_after_the_first_backfill_does_not_send_it_back() {
         server = lab.peer(true);
         device = lab.peer(false);

@@ -79,6 +79,7 @@ class SimulationRunTest {
     }
 
     @Test
+    @Tag("slow")
     void a_run_that_goes_wrong_is_found_again_in_a_smaller_one() {
         for (long seed = 0; seed < 20; seed++) {
             SimulationRun.Report small =

@@ -49,6 +49,7 @@ class StagingTest extends SessionFixture {
     }
 
     @Test
+    @Tag("slow")
     void downloads_end_one_after_the_other_when_not_all_of_them_can_be_staged() {
         lab = new Lab(0, 16 << 10, 256 << 20);
         connectSenders(5, 800_000);

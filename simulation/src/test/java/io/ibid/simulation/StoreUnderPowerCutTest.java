@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -156,6 +157,7 @@ class StoreUnderPowerCutTest {
     }
 
     @Test
+    @Tag("slow")
     void nothing_acknowledged_is_lost_and_nothing_is_there_in_part() {
         for (int seed = 0; seed < 60; seed++) {
             Lives lives = new Lives(seed);

@@ -13,6 +13,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.oracle.ClusterOracle;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -152,6 +153,7 @@ class UnsyncedEvictionTest extends SessionFixture {
 
     @ParameterizedTest
     @MethodSource("delaysMs")
+    @Tag("slow")
     void a_peer_gets_the_changes_of_a_second_eviction_at_any_step_of_the_first_delivery(int delayMs) {
         lab = Lab.distant();
         offlineWithAnOpenOrder(false, ORDERS);

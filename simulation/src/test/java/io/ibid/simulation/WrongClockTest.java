@@ -12,6 +12,7 @@ import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -224,6 +225,7 @@ class WrongClockTest extends DegradationFixture {
     }
 
     @Test
+    @Tag("slow")
     void what_a_server_wrote_with_its_date_ahead_reaches_the_device_after_the_correction() {
         connect();
         lab.start(lab.peer(false), List.of(server)); // acknowledges everything, and wants nothing

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code /api/v5/import} and {@code /api/v5/export} with the formats of the command line. */
+@Tag("slow")
 class ServedTransferTest {
     private static final String KEY = "0123456789abcdef";
     private static final int ATTACHMENT_LIMIT = 400_000;
@@ -138,7 +139,6 @@ class ServedTransferTest {
     }
 
     @Test
-    @Tag("slow")
     void the_response_names_unused_ids_and_numbers_and_parameters_use_them() throws Exception {
         String table = "sku,score\na,11\n";
         assertThat(send("import?collection=stock&dry-run", table))

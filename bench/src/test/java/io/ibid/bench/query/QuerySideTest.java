@@ -23,6 +23,7 @@ final class QuerySideTest {
     Path folder;
 
     @Test
+    @Tag("slow")
     void both_sides_return_the_same_results() {
         List<String> ids = Documents.loadedIds(DOCUMENTS);
         List<QueryWork> works = List.of(

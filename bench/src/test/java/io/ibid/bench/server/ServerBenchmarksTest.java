@@ -39,6 +39,7 @@ final class ServerBenchmarksTest {
     }
 
     @Test
+    @Tag("slow")
     void reads_report_throughput_and_latency_beside_bare_helidon() throws IOException, InterruptedException {
         List<Measurement> lines = new ReadsBenchmark("reads", 50, TURN).run(Settings.trial(folder));
 

@@ -95,6 +95,7 @@ class WireBenchmarksTest {
     }
 
     @Test
+    @Tag("slow")
     void a_store_is_measured_before_and_after_its_documents_have_changed() throws Exception {
         Measurement growth =
                 new GrowthBenchmark("wire/test", 1_000, 2).run(settings()).getFirst();

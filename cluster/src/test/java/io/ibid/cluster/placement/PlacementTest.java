@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PlacementTest {
@@ -58,6 +59,7 @@ class PlacementTest {
     }
 
     @Test
+    @Tag("slow")
     void after_each_join_and_leave_the_databases_are_spread_evenly_and_the_fewest_have_moved() {
         for (int seed = 0; seed < 60; seed++) {
             Random random = new Random(seed);

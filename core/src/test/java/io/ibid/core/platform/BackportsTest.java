@@ -36,6 +36,7 @@ import java.util.regex.Pattern;
 import java.util.stream.BaseStream;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -56,6 +57,7 @@ class BackportsTest {
 
     @ParameterizedTest
     @MethodSource("backports")
+    @Tag("slow")
     void a_backport_behaves_like_the_original(Method backport) throws Exception {
         MethodHandle original = original(backport);
         MethodHandle ours = MethodHandles.lookup().unreflect(backport);

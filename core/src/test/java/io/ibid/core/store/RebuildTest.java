@@ -105,6 +105,7 @@ class RebuildTest {
     }
 
     @Test
+    @Tag("slow")
     void the_tables_of_a_sound_store_come_out_as_they_were() {
         MemoryStorage rebuilt = rebuild(store.storage.fork(), true);
         assertThat(losses).isEmpty();

@@ -31,6 +31,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Units of other stores: decided whole, applied whole. */
@@ -66,6 +67,7 @@ class UnitTest {
     }
 
     @Test
+    @Tag("slow")
     void what_a_unit_touched_is_read_back_from_the_change_index() {
         for (int i = 0; i < 700; i++) {
             sender.upsert("{\"_id\":" + i + "}");

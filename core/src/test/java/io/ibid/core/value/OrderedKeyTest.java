@@ -166,6 +166,7 @@ class OrderedKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void truncation_is_always_noticed() {
         ValueGenerator generator = new ValueGenerator(37);
         for (int round = 0; round < 500; round++) {

@@ -84,6 +84,7 @@ class OrderedTupleTest {
     }
 
     @Test
+    @Tag("slow")
     void tuples_give_their_values_back_and_show_where_they_end() {
         byte[] behind = {0x38, 0x61, 0x00};
         for (int i = 0; i < 5_000; i++) {

@@ -87,6 +87,7 @@ final class LongAnswerTest {
     }
 
     @Test
+    @Tag("slow")
     void a_statement_ends_when_its_client_goes_away() throws Exception {
         try (Socket socket = send("WAIT")) {
             assertThat(server.database.begun.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))

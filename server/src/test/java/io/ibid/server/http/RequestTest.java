@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -207,6 +208,7 @@ final class RequestTest {
                 "POST " + PATH + " HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\nAuthorization: "
                         + TestServer.KEY + "\r\n\r\nzzz\r\n"
             })
+    @Tag("slow")
     void what_is_no_http_is_400_and_harms_nobody(String request) throws Exception {
         assertThat(raw(request)).startsWith("HTTP/1.1 400 ").contains("\"code\":\"http/bad-request\"");
         assertThat(server.execute("ROWS 0 0").statusCode()).isEqualTo(200);

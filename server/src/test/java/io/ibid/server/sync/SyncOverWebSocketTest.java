@@ -150,6 +150,7 @@ class SyncOverWebSocketTest {
     }
 
     @Test
+    @Tag("slow")
     void a_login_tells_who_the_user_is_and_how_long_it_lasts() throws IOException {
         Login login = device.sync().logins().login(address(), Logins.DEVELOPMENT, TOKEN);
         assertThat(login.left()).isBetween(Duration.ofDays(7).minusMinutes(2), Duration.ofDays(7));

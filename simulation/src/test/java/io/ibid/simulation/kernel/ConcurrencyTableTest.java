@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -229,6 +230,7 @@ class ConcurrencyTableTest {
 
     @ParameterizedTest
     @MethodSource("cases")
+    @Tag("slow")
     void concurrent_statements_have_the_outcome_of_the_table(Case test) {
         History history = new History(1, 3);
         Row row = test.row();

@@ -48,6 +48,7 @@ class RecordTest {
     }
 
     @Test
+    @Tag("slow")
     void a_document_of_any_kind_survives_encoding_whole() {
         int tombstones = 0;
         int hidden = 0;

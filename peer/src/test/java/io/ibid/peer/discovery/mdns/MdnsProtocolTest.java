@@ -165,6 +165,7 @@ public final class MdnsProtocolTest {
 
     @ParameterizedTest
     @ValueSource(ints = {30, 100, 119, 130, 1_000, 3_600})
+    @Tag("slow")
     void peers_find_each_other_within_seconds_of_the_end_of_an_outage_that_no_interface_notices(int seconds)
             throws IOException {
         start(4);

@@ -9,6 +9,7 @@ import io.ibid.peer.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -35,6 +36,7 @@ class DeviceKeyTest {
     }
 
     @Test
+    @Tag("slow")
     void a_flipped_bit_in_the_private_key_is_found_and_named() throws IOException {
         flipEach("device_key");
     }
