@@ -291,6 +291,7 @@
           <!-- Tests, and the processes that they start, multicast only where they ask for it: on loopback, or in their own namespaces. -->
           <environmentVariables>
             <IBID_LAN_INTERFACES>none</IBID_LAN_INTERFACES>
+            <IBID_BLUETOOTH_ADAPTER>none</IBID_BLUETOOTH_ADAPTER>
           </environmentVariables>
           <systemPropertyVariables>
             <logback.configurationFile>${maven.multiModuleProjectDirectory}/.mvn/logback-test.xml</logback.configurationFile>
