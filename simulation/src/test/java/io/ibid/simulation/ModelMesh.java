@@ -29,6 +29,7 @@ import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,7 +91,7 @@ final class ModelMesh {
     void logIn(int number, Role role) {
         Peer peer = peers.get(number);
         Grant grant = new Grant("user", role.permissions(), Value.Struct.EMPTY, false, 1, Grant.NEVER);
-        peer.disconnectAll("a new login");
+        peer.disconnect(transport -> true, "a new login");
         peer.rights = Rights.of(role.permissions());
         peer.isReleased = role.claimed() == null;
         peer.details = new PeerDetails(
@@ -118,7 +119,7 @@ final class ModelMesh {
             List<Integer> running = running();
             Peer peer = peers.get(running.get(random.nextInt(running.size())));
             peer.isUp = false;
-            peer.disconnectAll("stopped");
+            peer.disconnect(transport -> true, "stopped");
         }
     }
 
@@ -255,7 +256,7 @@ final class ModelMesh {
                 if (!target.isUp || !inRange.test(number, target.number)) {
                     Outcome timeout = new Outcome(new ConnectionFailure(Kind.NO_RESPONSE, "timed out"), false, 0);
                     after(DIAL_TIMEOUT_US / 1_000, () -> listener.ended(timeout));
-                } else if (!listener.identified(target.key, address) || links.containsKey(target.number)) {
+                } else if (!listener.identified(target.key, address, "simulated") || links.containsKey(target.number)) {
                     listener.ended(new Outcome(null, true, 0));
                 } else if (Math.max(links.size(), target.links.size()) >= SETTINGS.lanLinksMax()) {
                     listener.ended(new Outcome(new ConnectionFailure(Kind.AT_CAPACITY, "at capacity"), true, 0));
@@ -278,7 +279,7 @@ final class ModelMesh {
         }
 
         @Override
-        public void disconnectAll(String reason) {
+        public void disconnect(Predicate<String> transports, String reason) {
             List.copyOf(links.keySet()).forEach(other -> close(peers.get(other), false));
         }
 

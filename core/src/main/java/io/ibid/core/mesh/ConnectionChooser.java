@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.event.Level;
 
@@ -48,8 +48,6 @@ public final class ConnectionChooser {
 
     private record Plan(Move move, long dueMs) {}
 
-    private record Wakeup(Timers.Timer timer, long atMs) {}
-
     private final PeerKey self;
     private final Clock clock;
     private final Timers timers;
@@ -57,6 +55,8 @@ public final class ConnectionChooser {
     private final MeshLinks links;
     private final Supplier<MeshTopology> topology;
     private final SortedMap<String, Map<Candidate, DiscoveredPeer>> bySource = new TreeMap<>();
+    private final SortedMap<String, DialGate> gates = new TreeMap<>();
+    private final Alarm evaluation;
     private final Map<Reason, Plan> plans = new EnumMap<>(Reason.class);
 
     /** The peers whose dial may still be pending, even if their source has withdrawn them. */
@@ -66,10 +66,6 @@ public final class ConnectionChooser {
     private volatile long syncGroup;
     private ChooserSettings settings;
     private Flow.End own = new Flow.End(SubscriptionSummary.NONE, KnownRights.UNRESTRICTED);
-    private @Nullable Wakeup wakeup;
-
-    /** Counts the calls of {@link #disconnectAll}, so that an attempt can tell whether it began before one. */
-    private long disconnections;
 
     /** The owner calls {@link #meshChanged} whenever the topology has changed. */
     public ConnectionChooser(
@@ -87,6 +83,7 @@ public final class ConnectionChooser {
         this.links = links;
         this.topology = topology;
         this.settings = settings;
+        this.evaluation = new Alarm(clock, timers, this::evaluate);
         links.configure(settings, syncGroup);
         links.whenChanged(this::meshChanged);
     }
@@ -150,14 +147,28 @@ public final class ConnectionChooser {
 
     /** Closes all discovered links, and those of pending dials when they connect. The rule opens new ones while it has candidates. */
     public void disconnectAll(String reason) {
-        disconnections++;
-        links.disconnectAll(reason);
+        disconnect(transport -> true, reason);
     }
 
-    /** Costs nothing while this peer has neither candidates nor discovered links. */
+    /** As {@link #disconnectAll}, for the links of some {@linkplain io.ibid.core.env.Link#transport transports}. */
+    public void disconnect(Predicate<String> transports, String reason) {
+        dialing.forEach(peer -> peer.cancelDial(transports));
+        links.disconnect(transports, reason);
+    }
+
+    void setGate(String source, DialGate gate) {
+        gates.put(source, gate);
+        meshChanged();
+    }
+
+    void removeGate(String source) {
+        gates.remove(source);
+    }
+
+    /** Costs nothing while this peer has no candidate, radio or discovered link. */
     public void meshChanged() {
-        if (!peers.isEmpty() || links.hasDiscoveredLinks()) {
-            wakeAt(clock.monotonicMs() + BATCH_MS);
+        if (!peers.isEmpty() || !gates.isEmpty() || links.hasDiscoveredLinks()) {
+            evaluation.wakeAt(clock.monotonicMs() + BATCH_MS);
         } else {
             plans.clear();
         }
@@ -173,21 +184,26 @@ public final class ConnectionChooser {
         return peers.stream().map(DiscoveredPeer::status).toList();
     }
 
-    // ---- deciding
-
-    private void wakeAt(long atMs) {
-        Wakeup pending = wakeup;
-        if (pending == null || atMs < pending.atMs()) {
-            if (pending != null) {
-                pending.timer().cancel();
-            }
-            wakeup = new Wakeup(timers.after(Math.max(0, atMs - clock.monotonicMs()), this::evaluate), atMs);
-        }
+    PeerKey self() {
+        return self;
     }
+
+    Clock clock() {
+        return clock;
+    }
+
+    Timers timers() {
+        return timers;
+    }
+
+    Randomness randomness() {
+        return randomness;
+    }
+
+    // ---- deciding
 
     /** Makes at most one move, because each changes what the others should be. */
     private void evaluate() {
-        wakeup = null;
         long nowMs = clock.monotonicMs();
         ConnectionRule rule = consultRule(nowMs);
         if (!links.isRunning()) {
@@ -207,33 +223,38 @@ public final class ConnectionChooser {
             }
             if (plan.dueMs() <= nowMs) {
                 make(move, reason, nowMs);
-                wakeAt(nowMs + BATCH_MS);
+                evaluation.wakeAt(nowMs + BATCH_MS);
                 return;
             }
             plans.put(reason, plan);
-            wakeAt(plan.dueMs());
+            evaluation.wakeAt(plan.dueMs());
         }
     }
 
     /** Shows the rule all discovered peers, publishes their states, and sets the timer for the first that becomes dialable. */
     private ConnectionRule consultRule(long nowMs) {
         MeshTopology mesh = topology.get();
-        ConnectionRule rule = new ConnectionRule(self, own, settings, links.neighbors(), mesh, nowMs);
+        List<Neighbor> neighbors = links.neighbors();
+        gates.values().forEach(gate -> gate.onNeighbors(neighbors));
+        ConnectionRule rule = new ConnectionRule(self, own, settings, neighbors, mesh, nowMs);
         dialing.removeIf(peer -> !peer.isDialing());
         long nextMs = Long.MAX_VALUE;
         for (Map.Entry<String, Map<Candidate, DiscoveredPeer>> source : bySource.entrySet()) {
             long turnMs = rule.hasNeighbors() ? nowMs : nextTurnMs(source.getKey(), nowMs);
+            DialGate gate = gates.get(source.getKey());
             for (DiscoveredPeer peer : source.getValue().values()) {
                 peer.resolveKey(mesh);
                 long dueMs = isDialing(peer.candidate()) ? Long.MAX_VALUE : Math.max(peer.dueMs(), turnMs);
-                peer.publishStatus(rule.consider(peer, dueMs <= nowMs));
+                if (gate != null) {
+                    dueMs = Math.max(dueMs, gate.opensAtMs(peer.candidate()));
+                }
+                boolean isWeak = gate != null && gate.isWeak(peer.candidate());
+                peer.publishStatus(rule.consider(peer, dueMs <= nowMs, isWeak));
                 long changeMs = dueMs > nowMs ? dueMs : peer.declinedUntilMs();
                 nextMs = changeMs > nowMs ? Math.min(nextMs, changeMs) : nextMs;
             }
         }
-        if (nextMs != Long.MAX_VALUE) {
-            wakeAt(nextMs);
-        }
+        evaluation.wakeAt(nextMs);
         return rule;
     }
 
@@ -294,19 +315,19 @@ public final class ConnectionChooser {
 
     private final class Attempt implements MeshLinks.DialListener {
         private final DiscoveredPeer peer;
-        private final long disconnectionsAtStart = disconnections;
 
         Attempt(DiscoveredPeer peer) {
             this.peer = peer;
         }
 
         @Override
-        public boolean identified(PeerKey key, String address) {
+        public boolean identified(PeerKey key, String address, String transport) {
             long nowMs = clock.monotonicMs();
             boolean isProbe = peer.key() == null && !peer.candidate().isForced();
+            boolean isCancelled = peer.isDialCancelled(transport);
             peer.onIdentified(key, address, nowMs);
             meshChanged();
-            if (disconnections != disconnectionsAtStart) {
+            if (isCancelled) {
                 return false;
             }
             return !isProbe

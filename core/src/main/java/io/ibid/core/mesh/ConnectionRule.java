@@ -44,6 +44,7 @@ final class ConnectionRule {
     private static final Comparator<Option> BEST_FIRST = Comparator.comparingInt(
                     (Option option) -> option.peer().failures())
             .thenComparingInt(option -> -option.profile().rank())
+            .thenComparing(Option::isWeak)
             .thenComparingLong(option -> option.peer().edgeHash());
 
     /** Why a link is opened or closed, most urgent first. */
@@ -77,7 +78,7 @@ final class ConnectionRule {
     record Drop(PeerKey peer, String reason) implements Move {}
 
     /** A discovered peer that can be dialed now, with its node in the topology. */
-    private record Option(DiscoveredPeer peer, int node) {
+    private record Option(DiscoveredPeer peer, int node, boolean isWeak) {
         LinkProfile profile() {
             return peer.candidate().profile();
         }
@@ -134,9 +135,10 @@ final class ConnectionRule {
      * Adds a discovered peer to those that the rule chooses from, and returns where the mesh has it.
      *
      * @param isDialable false while it backs off or must wait for other dials
+     * @param isWeak whether its radio signal is weak
      */
-    State consider(DiscoveredPeer peer, boolean isDialable) {
-        Option option = new Option(peer, topology.number(peer.key()));
+    State consider(DiscoveredPeer peer, boolean isDialable, boolean isWeak) {
+        Option option = new Option(peer, topology.number(peer.key()), isWeak);
         boolean hasRoom = ChooserSettings.isBluetooth(option.profile()) ? hasBluetoothRoom : hasLanRoom;
         boolean isOption = isDialable && hasRoom;
         Neighbor neighbor = neighborsByKey.get(peer.key());
@@ -249,6 +251,7 @@ final class ConnectionRule {
                 optional(option -> paths.hopsTo(option.node()) > hopsMax),
                 Comparator.comparingInt((Option option) -> option.peer().failures())
                         .thenComparingInt(option -> -option.profile().rank())
+                        .thenComparing(Option::isWeak)
                         .thenComparing(option -> !paths.sharesDocumentsWith(option.node()))
                         .thenComparingInt(option -> -paths.hopsTo(option.node()))
                         .thenComparing(BEST_FIRST));

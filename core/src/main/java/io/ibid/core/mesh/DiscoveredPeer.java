@@ -7,6 +7,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.CandidateStatus.State;
 import io.ibid.core.threshold.ChooserThreshold;
 import java.util.Objects;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +27,8 @@ final class DiscoveredPeer {
 
     private record Idle(long dueMs) implements Phase {}
 
-    /** The remote peer has not authenticated yet. */
-    private record Dialing(long sinceMs) implements Phase {}
+    /** The remote peer has not authenticated yet. A link over one of the cancelled transports is no longer wanted. */
+    private record Dialing(long sinceMs, Predicate<String> cancelled) implements Phase {}
 
     private record Linked(long sinceMs) implements Phase {}
 
@@ -95,7 +96,17 @@ final class DiscoveredPeer {
     // ---- attempts
 
     void onDial(long nowMs) {
-        phase = new Dialing(nowMs);
+        phase = new Dialing(nowMs, transport -> false);
+    }
+
+    void cancelDial(Predicate<String> transports) {
+        if (phase instanceof Dialing dial) {
+            phase = new Dialing(dial.sinceMs(), dial.cancelled().or(transports));
+        }
+    }
+
+    boolean isDialCancelled(String transport) {
+        return phase instanceof Dialing dial && dial.cancelled().test(transport);
     }
 
     void onIdentified(PeerKey peer, String at, long nowMs) {
@@ -177,7 +188,7 @@ final class DiscoveredPeer {
 
     /** When the pending dial began; {@link Long#MIN_VALUE} if there is none. */
     long dialingSinceMs() {
-        return phase instanceof Dialing(long sinceMs) ? sinceMs : Long.MIN_VALUE;
+        return phase instanceof Dialing dial ? dial.sinceMs() : Long.MIN_VALUE;
     }
 
     /** Whether it has recently refused or closed a link that it had no capacity or no use for. */

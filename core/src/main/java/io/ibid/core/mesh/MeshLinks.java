@@ -3,6 +3,7 @@ package io.ibid.core.mesh;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.PeerKey;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The links of a peer, as far as the {@link ConnectionChooser} reads and changes them. Loop only. */
@@ -28,13 +29,13 @@ public interface MeshLinks {
     /** Closes the discovered link to this peer, and tells the peer that the mesh has no use for it. */
     void drop(PeerKey peer, String reason);
 
-    /** Closes all discovered links. Unlike {@link #drop}, this does not tell the peers to stay away. */
-    void disconnectAll(String reason);
+    /** Closes the discovered links of these transports. Unlike {@link #drop}, this does not tell the peers to stay away. */
+    void disconnect(Predicate<String> transports, String reason);
 
     /** Follows one attempt to connect. */
     interface DialListener {
         /** The peer at this address has authenticated. Returns whether the link is still wanted. */
-        boolean identified(PeerKey peer, String address);
+        boolean identified(PeerKey peer, String address, String transport);
 
         /** The attempt has failed, or its link has closed. This is the last call. */
         void ended(Outcome outcome);

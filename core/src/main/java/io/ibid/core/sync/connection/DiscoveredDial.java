@@ -117,7 +117,8 @@ final class DiscoveredDial {
     }
 
     void onHello(Session session, RemotePeer remote) {
-        if (winner != null && !listener.identified(remote.peerKey(), winner)) {
+        if (winner != null
+                && !listener.identified(remote.peerKey(), winner, session.link().transport())) {
             isUnwanted = true;
             session.fail(FaultCode.DUPLICATE, "the peer no longer needs this link");
         }

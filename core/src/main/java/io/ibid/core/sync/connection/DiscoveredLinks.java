@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The sessions with discovered peers: dials and closes them for the connection chooser, and admits only those that are in this peer's sync
@@ -124,9 +125,10 @@ final class DiscoveredLinks implements MeshLinks {
     }
 
     @Override
-    public void disconnectAll(String reason) {
+    public void disconnect(Predicate<String> transports, String reason) {
         sessions.all().stream()
-                .filter(DiscoveredLinks::isDiscovered)
+                .filter(session ->
+                        isDiscovered(session) && transports.test(session.link().transport()))
                 .forEach(session -> session.fail(FaultCode.STOPPING, reason));
     }
 

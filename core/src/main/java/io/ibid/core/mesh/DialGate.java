@@ -1,0 +1,15 @@
+package io.ibid.core.mesh;
+
+import java.util.List;
+
+/** Lets a source of candidates hold back their dials. It calls {@link ConnectionChooser#meshChanged} when it opens early. Loop only. */
+interface DialGate {
+    /** Precedes each evaluation of the connection rule. */
+    void onNeighbors(List<Neighbor> neighbors);
+
+    /** The earliest time for a dial; {@link Long#MAX_VALUE} if that is unknown. */
+    long opensAtMs(Candidate candidate);
+
+    /** Whether a link to the candidate is likely to break soon. */
+    boolean isWeak(Candidate candidate);
+}

@@ -1,0 +1,338 @@
+package io.ibid.core.mesh;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.Link;
+import io.ibid.core.env.LinkProfile;
+import io.ibid.core.env.Links;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.threshold.ScanThreshold;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a radio advertises, scans and dials. The {@link ConnectionChooser} decides whom it dials.
+ *
+ * <p>A device's radio address changes, so a candidate is named by its key prefix, and a dial takes the latest handle. A dial occupies the
+ * radio, and one to a device that has left takes seconds. So only a device that was heard a moment ago is dialed, and of two devices the
+ * one with the smaller prefix goes first.
+ *
+ * <p>Loop only, except where a method says otherwise.
+ */
+public final class RadioScheduler {
+    /** The {@link Link#transport} of the radio's links, and the source of its candidates. */
+    public static final String TRANSPORT = "bluetooth";
+
+    /** A low-power scan listens for one part in so many of the time. */
+    private static final int LOW_POWER_STRETCH = 10;
+
+    /** What the scheduler drives. No method blocks, or calls the scheduler before it returns. */
+    public interface Radio {
+        /** Advertises a new token from a new address. */
+        void advertise();
+
+        void scan(Scan mode);
+
+        /** Calls the dialler exactly once, within a timeout of its own, even if the scheduler has stopped. */
+        void dial(String handle, Links.Dialler dialler);
+    }
+
+    public enum Scan {
+        OFF,
+        LOW_POWER,
+        CONTINUOUS
+    }
+
+    /**
+     * The last advertisement of a device.
+     *
+     * @param address as in the device's {@link Candidate}
+     * @param keyPrefix the beginning of the text of its peer key
+     * @param rssi in dBm
+     * @param lastSeenMs on the monotonic clock
+     */
+    public record Sighting(String address, String keyPrefix, int rssi, long lastSeenMs, boolean isInRange) {}
+
+    private final ConnectionChooser chooser;
+    private final Radio radio;
+    private final Clock clock;
+    private final int ownPrefix;
+    private volatile List<HeardDevice> published = List.of();
+    private @Nullable Running running;
+
+    /** Outlasts a stop, as the dial does. */
+    private boolean isDialing;
+
+    public RadioScheduler(ConnectionChooser chooser, Radio radio) {
+        this.chooser = chooser;
+        this.radio = radio;
+        this.clock = chooser.clock();
+        this.ownPrefix = prefixOf(chooser.self());
+    }
+
+    /** Any thread. The 24 bits of a key that an advertisement carries. */
+    public static int prefixOf(PeerKey key) {
+        return HeardDevice.prefixOf(key);
+    }
+
+    /** Any thread. Whether a dial of this address belongs to {@link #dial}. */
+    public static boolean isAddress(String address) {
+        return address.startsWith(HeardDevice.SCHEME)
+                && address.length() == HeardDevice.addressOf(0).length();
+    }
+
+    /** Idempotent. */
+    public void start() {
+        if (running == null) {
+            Running started = new Running();
+            running = started;
+            chooser.setGate(TRANSPORT, started);
+            started.advertise();
+            started.review();
+        }
+    }
+
+    /** Ends the scan and the radio's links. The owner ends the advertisement. Idempotent. */
+    public void stop(String reason) {
+        if (running != null) {
+            running.close();
+            running = null;
+            chooser.removeGate(TRANSPORT);
+            chooser.disconnect(TRANSPORT::equals, reason);
+        }
+    }
+
+    /** Reports an advertisement whose token is valid. */
+    public void onSeen(int prefix, String handle, int rssi) {
+        if (running != null) {
+            running.onSeen(prefix, handle, rssi);
+        }
+    }
+
+    /** As {@link Links#dial}, for the address of one of the radio's candidates. */
+    public void dial(String address, Links.Dialler dialler) {
+        HeardDevice device = running == null ? null : running.devices.get(address);
+        if (device == null || !device.isInRange() || isDialing) {
+            String cause = isDialing ? "the radio is dialing another device" : "the device is out of range";
+            chooser.timers()
+                    .after(0, () -> dialler.failed(new ConnectionFailure(ConnectionFailure.Kind.NO_RESPONSE, cause)));
+            return;
+        }
+        setDialing(true);
+        radio.dial(device.handle(), new Links.Dialler() {
+            @Override
+            public Link.Handler connected(Link link) {
+                setDialing(false);
+                return dialler.connected(link);
+            }
+
+            @Override
+            public void failed(ConnectionFailure failure) {
+                device.onDialFailed();
+                setDialing(false);
+                dialler.failed(failure);
+            }
+        });
+    }
+
+    private void setDialing(boolean next) {
+        isDialing = next;
+        if (running != null) {
+            running.review();
+            chooser.meshChanged();
+        }
+    }
+
+    /** Any thread. The devices in range, and those that have recently left it. */
+    public List<Sighting> sightings() {
+        return published.stream().map(HeardDevice::sighting).toList();
+    }
+
+    /** The state between a start and a stop. Devices and neighbors are keyed by the address of their candidate. */
+    private final class Running implements DialGate {
+        private final Map<String, HeardDevice> devices = new LinkedHashMap<>();
+        private final Alarm rotation = new Alarm(clock, chooser.timers(), this::rotate);
+        private final Alarm nextReview = new Alarm(clock, chooser.timers(), this::review);
+        private Map<String, LinkProfile> neighbors = new TreeMap<>();
+        private long lastChangeMs = clock.monotonicMs();
+        private Scan scan = Scan.OFF;
+        private long scanSinceMs;
+        private long listenedBeforeMs;
+
+        /** The jitter keeps a listener from recognizing a device by the moments at which its token changes. */
+        void advertise() {
+            radio.advertise();
+            long lifeMs = ScanThreshold.ADVERTISEMENT_MS.startTimer();
+            rotation.wakeAt(clock.monotonicMs() + lifeMs - chooser.randomness().below(lifeMs / 5 + 1));
+        }
+
+        private void rotate() {
+            ScanThreshold.ADVERTISEMENT_MS.expired();
+            advertise();
+        }
+
+        void close() {
+            rotation.cancel();
+            nextReview.cancel();
+            setScan(Scan.OFF);
+            devices.clear();
+            publish();
+        }
+
+        // ---- devices
+
+        void onSeen(int prefix, String handle, int rssi) {
+            long nowMs = clock.monotonicMs();
+            HeardDevice known = devices.get(HeardDevice.addressOf(prefix));
+            if (known != null && known.isInRange()) {
+                if (!known.isFresh(nowMs, stretch())) {
+                    chooser.meshChanged();
+                }
+                known.onSeen(handle, rssi, nowMs, listenedMs());
+            } else if (known != null || makeRoom()) {
+                HeardDevice device = new HeardDevice(prefix, nowMs);
+                device.onSeen(handle, rssi, nowMs, listenedMs());
+                devices.put(device.address(), device);
+                lastChangeMs = nowMs;
+                publish();
+                review();
+            }
+        }
+
+        private boolean makeRoom() {
+            return !ScanThreshold.HEARD_DEVICES.isReachedBy(devices.size())
+                    || devices.values().stream()
+                            .filter(device -> !device.isInRange())
+                            .min(Comparator.comparingLong(HeardDevice::listenedMs))
+                            .map(device -> devices.remove(device.address()))
+                            .isPresent();
+        }
+
+        private void publish() {
+            List<HeardDevice> all = List.copyOf(devices.values());
+            published = all;
+            chooser.setCandidates(
+                    TRANSPORT,
+                    all.stream()
+                            .filter(HeardDevice::isInRange)
+                            .map(HeardDevice::candidate)
+                            .toList());
+        }
+
+        /** Chooses the scan mode, expires devices, and sets the alarm for the next of either. */
+        void review() {
+            long nowMs = clock.monotonicMs();
+            setScan(chooseScan(nowMs));
+            boolean hasChanged = false;
+            for (HeardDevice device : published) {
+                hasChanged |= device.isInRange() && leavesRange(device, nowMs);
+                hasChanged |= !device.isInRange() && expires(device, nowMs);
+            }
+            if (hasChanged) {
+                publish();
+            }
+        }
+
+        private boolean leavesRange(HeardDevice device, long nowMs) {
+            if (neighbors.get(device.address()) == LinkProfile.BLUETOOTH_LE) {
+                device.onLinkAlive(listenedMs());
+            }
+            long unheardMs = listenedMs() - device.listenedMs();
+            if (ScanThreshold.UNHEARD_MS.isReachedBy(unheardMs)) {
+                device.onOutOfRange();
+                return true;
+            }
+            if (scan != Scan.OFF) {
+                nextReview.wakeAt(nowMs + (ScanThreshold.UNHEARD_MS.value() - unheardMs) * stretch());
+            }
+            return false;
+        }
+
+        private boolean expires(HeardDevice device, long nowMs) {
+            long lastSeenMs = device.sighting().lastSeenMs();
+            if (ScanThreshold.OUT_OF_RANGE_MS.isReachedBy(nowMs - lastSeenMs)) {
+                devices.remove(device.address());
+                return true;
+            }
+            nextReview.wakeAt(lastSeenMs + ScanThreshold.OUT_OF_RANGE_MS.value());
+            return false;
+        }
+
+        // ---- scanning
+
+        private Scan chooseScan(long nowMs) {
+            if (isDialing) {
+                return Scan.OFF;
+            }
+            if (neighbors.isEmpty()) {
+                return Scan.CONTINUOUS;
+            }
+            if (ScanThreshold.SETTLED_MS.isReachedBy(nowMs - lastChangeMs)) {
+                return Scan.LOW_POWER;
+            }
+            nextReview.wakeAt(lastChangeMs + ScanThreshold.SETTLED_MS.value());
+            return Scan.CONTINUOUS;
+        }
+
+        private void setScan(Scan next) {
+            if (next != scan) {
+                listenedBeforeMs = listenedMs();
+                scanSinceMs = clock.monotonicMs();
+                scan = next;
+                radio.scan(next);
+            }
+        }
+
+        /** A clock that runs only while the radio listens. */
+        private long listenedMs() {
+            return listenedBeforeMs + (scan == Scan.OFF ? 0 : (clock.monotonicMs() - scanSinceMs) / stretch());
+        }
+
+        private int stretch() {
+            return scan == Scan.LOW_POWER ? LOW_POWER_STRETCH : 1;
+        }
+
+        // ---- for the chooser
+
+        @Override
+        public void onNeighbors(List<Neighbor> all) {
+            Map<String, LinkProfile> next = new TreeMap<>();
+            for (Neighbor neighbor : all) {
+                if (neighbor.kind() != Neighbor.Kind.SERVER) {
+                    next.put(HeardDevice.addressOf(prefixOf(neighbor.key())), neighbor.profile());
+                }
+            }
+            if (next.equals(neighbors)) {
+                return;
+            }
+            lastChangeMs = clock.monotonicMs();
+            for (HeardDevice device : published) {
+                if (neighbors.containsKey(device.address()) && !next.containsKey(device.address())) {
+                    device.onLinkLost(lastChangeMs);
+                }
+            }
+            neighbors = next;
+            review();
+        }
+
+        @Override
+        public long opensAtMs(Candidate candidate) {
+            long nowMs = clock.monotonicMs();
+            HeardDevice device = devices.get(candidate.addresses().getFirst());
+            if (isDialing || device == null || neighbors.containsKey(device.address())) {
+                return Long.MAX_VALUE;
+            }
+            return device.isFresh(nowMs, stretch()) ? device.turnMs(ownPrefix, nowMs) : Long.MAX_VALUE;
+        }
+
+        @Override
+        public boolean isWeak(Candidate candidate) {
+            HeardDevice device = devices.get(candidate.addresses().getFirst());
+            return device == null || device.isWeak();
+        }
+    }
+}
