@@ -5,12 +5,12 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.RadioScheduler.Sighting;
 import io.ibid.core.threshold.ScanThreshold;
 import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 
 /** A device whose advertisement a radio has heard, from then until it is out of range. Loop only, except for {@link #sighting}. */
 final class HeardDevice {
-    static final String SCHEME = RadioScheduler.TRANSPORT + ":";
-
     private static final int PREFIX_MASK = 0xff_ffff;
 
     /** A prefix is the second to fifth character of the key in base64, so it ends two bits before the fourth byte does. */
@@ -23,6 +23,10 @@ final class HeardDevice {
     private final Candidate candidate;
     private volatile Sighting sighting;
     private String handle = "";
+    private long handleSeenMs;
+
+    /** Oldest first. A stranger can replay a token, so a handle whose dial has failed gives way to another. */
+    private final Deque<String> failedHandles = new ArrayDeque<>();
 
     /** The radio's time of listening at the last sign of the device. */
     private long listenedMs;
@@ -33,7 +37,7 @@ final class HeardDevice {
     /** False from a failed dial or a lost link until the next sighting. */
     private boolean isConfirmed;
 
-    HeardDevice(int prefix, long nowMs) {
+    HeardDevice(String transport, LinkProfile profile, int prefix, long nowMs) {
         if ((prefix & ~PREFIX_MASK) != 0) {
             throw new IllegalArgumentException("the key prefix " + prefix + " has more than 24 bits");
         }
@@ -42,8 +46,8 @@ final class HeardDevice {
                 .array();
         String text = PeerKey.of(key).toString().substring(0, PREFIX_TEXT_LENGTH);
         this.prefix = prefix;
-        this.candidate = new Candidate(List.of(addressOf(prefix)), text, LinkProfile.BLUETOOTH_LE, false);
-        this.sighting = new Sighting(addressOf(prefix), text, 0, nowMs, true);
+        this.candidate = new Candidate(List.of(addressOf(transport, prefix)), text, profile, false);
+        this.sighting = new Sighting(addressOf(transport, prefix), text, 0, nowMs, true);
         this.unlinkedSinceMs = nowMs;
     }
 
@@ -51,12 +55,17 @@ final class HeardDevice {
         return (ByteBuffer.wrap(key.bytes()).getInt() >>> PREFIX_SHIFT) & PREFIX_MASK;
     }
 
-    static String addressOf(int prefix) {
-        return SCHEME + Integer.toHexString(prefix + PREFIX_MASK + 1).substring(1);
+    static String addressOf(String transport, int prefix) {
+        return transport + ":" + Integer.toHexString(prefix + PREFIX_MASK + 1).substring(1);
     }
 
     void onSeen(String newHandle, int rssi, long nowMs, long radioListenedMs) {
-        handle = newHandle;
+        if (!failedHandles.contains(newHandle)
+                || failedHandles.contains(handle)
+                || ScanThreshold.FRESH_SIGHTING_MS.isExceededBy(nowMs - handleSeenMs)) {
+            handle = newHandle;
+            handleSeenMs = nowMs;
+        }
         listenedMs = radioListenedMs;
         isConfirmed = true;
         sighting = new Sighting(address(), candidate.keyPrefix(), rssi, nowMs, true);
@@ -72,7 +81,13 @@ final class HeardDevice {
         isConfirmed = false;
     }
 
-    void onDialFailed() {
+    void onDialFailed(String dialed) {
+        if (failedHandles.contains(dialed)) {
+            failedHandles.clear(); // all have had their turn
+        } else if (ScanThreshold.FAILED_HANDLES.isReachedBy(failedHandles.size())) {
+            failedHandles.remove();
+        }
+        failedHandles.add(dialed);
         isConfirmed = false;
     }
 

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Loop only, except where a method says otherwise.
  */
 public final class RadioScheduler {
-    /** The {@link Link#transport} of the radio's links, and the source of its candidates. */
+    /** The {@link Link#transport} of Bluetooth links. */
     public static final String TRANSPORT = "bluetooth";
 
     /** A low-power scan listens for one part in so many of the time. */
@@ -59,6 +59,8 @@ public final class RadioScheduler {
 
     private final ConnectionChooser chooser;
     private final Radio radio;
+    private final String transport;
+    private final LinkProfile profile;
     private final Clock clock;
     private final int ownPrefix;
     private volatile List<HeardDevice> published = List.of();
@@ -67,7 +69,17 @@ public final class RadioScheduler {
     /** Outlasts a stop, as the dial does. */
     private boolean isDialing;
 
+    private boolean isInBackground;
+
+    /** For Bluetooth LE. */
     public RadioScheduler(ConnectionChooser chooser, Radio radio) {
+        this(chooser, radio, TRANSPORT, LinkProfile.BLUETOOTH_LE);
+    }
+
+    /** @param transport the {@link Link#transport} of the radio's links, the source of its candidates and the scheme of their addresses */
+    public RadioScheduler(ConnectionChooser chooser, Radio radio, String transport, LinkProfile profile) {
+        this.transport = transport;
+        this.profile = profile;
         this.chooser = chooser;
         this.radio = radio;
         this.clock = chooser.clock();
@@ -80,9 +92,21 @@ public final class RadioScheduler {
     }
 
     /** Any thread. Whether a dial of this address belongs to {@link #dial}. */
-    public static boolean isAddress(String address) {
-        return address.startsWith(HeardDevice.SCHEME)
-                && address.length() == HeardDevice.addressOf(0).length();
+    public boolean isAddress(String address) {
+        return address.startsWith(transport + ":")
+                && address.length() == addressOf(0).length();
+    }
+
+    private String addressOf(int prefix) {
+        return HeardDevice.addressOf(transport, prefix);
+    }
+
+    /** In the background, even a device that is alone falls back to a low-power scan. */
+    public void setBackground(boolean next) {
+        isInBackground = next;
+        if (running != null) {
+            running.review();
+        }
     }
 
     /** Idempotent. */
@@ -90,7 +114,7 @@ public final class RadioScheduler {
         if (running == null) {
             Running started = new Running();
             running = started;
-            chooser.setGate(TRANSPORT, started);
+            chooser.setGate(transport, started);
             started.advertise();
             started.review();
         }
@@ -101,8 +125,8 @@ public final class RadioScheduler {
         if (running != null) {
             running.close();
             running = null;
-            chooser.removeGate(TRANSPORT);
-            chooser.disconnect(TRANSPORT::equals, reason);
+            chooser.removeGate(transport);
+            chooser.disconnect(transport::equals, reason);
         }
     }
 
@@ -123,7 +147,8 @@ public final class RadioScheduler {
             return;
         }
         setDialing(true);
-        radio.dial(device.handle(), new Links.Dialler() {
+        String handle = device.handle();
+        radio.dial(handle, new Links.Dialler() {
             @Override
             public Link.Handler connected(Link link) {
                 setDialing(false);
@@ -132,7 +157,7 @@ public final class RadioScheduler {
 
             @Override
             public void failed(ConnectionFailure failure) {
-                device.onDialFailed();
+                device.onDialFailed(handle);
                 setDialing(false);
                 dialler.failed(failure);
             }
@@ -187,14 +212,14 @@ public final class RadioScheduler {
 
         void onSeen(int prefix, String handle, int rssi) {
             long nowMs = clock.monotonicMs();
-            HeardDevice known = devices.get(HeardDevice.addressOf(prefix));
+            HeardDevice known = devices.get(addressOf(prefix));
             if (known != null && known.isInRange()) {
                 if (!known.isFresh(nowMs, stretch())) {
                     chooser.meshChanged();
                 }
                 known.onSeen(handle, rssi, nowMs, listenedMs());
             } else if (known != null || makeRoom()) {
-                HeardDevice device = new HeardDevice(prefix, nowMs);
+                HeardDevice device = new HeardDevice(transport, profile, prefix, nowMs);
                 device.onSeen(handle, rssi, nowMs, listenedMs());
                 devices.put(device.address(), device);
                 lastChangeMs = nowMs;
@@ -216,7 +241,7 @@ public final class RadioScheduler {
             List<HeardDevice> all = List.copyOf(devices.values());
             published = all;
             chooser.setCandidates(
-                    TRANSPORT,
+                    transport,
                     all.stream()
                             .filter(HeardDevice::isInRange)
                             .map(HeardDevice::candidate)
@@ -238,7 +263,7 @@ public final class RadioScheduler {
         }
 
         private boolean leavesRange(HeardDevice device, long nowMs) {
-            if (neighbors.get(device.address()) == LinkProfile.BLUETOOTH_LE) {
+            if (neighbors.get(device.address()) == profile) {
                 device.onLinkAlive(listenedMs());
             }
             long unheardMs = listenedMs() - device.listenedMs();
@@ -268,7 +293,7 @@ public final class RadioScheduler {
             if (isDialing) {
                 return Scan.OFF;
             }
-            if (neighbors.isEmpty()) {
+            if (neighbors.isEmpty() && !isInBackground) {
                 return Scan.CONTINUOUS;
             }
             if (ScanThreshold.SETTLED_MS.isReachedBy(nowMs - lastChangeMs)) {
@@ -303,7 +328,7 @@ public final class RadioScheduler {
             Map<String, LinkProfile> next = new TreeMap<>();
             for (Neighbor neighbor : all) {
                 if (neighbor.kind() != Neighbor.Kind.SERVER) {
-                    next.put(HeardDevice.addressOf(prefixOf(neighbor.key())), neighbor.profile());
+                    next.put(addressOf(prefixOf(neighbor.key())), neighbor.profile());
                 }
             }
             if (next.equals(neighbors)) {
@@ -323,10 +348,15 @@ public final class RadioScheduler {
         public long opensAtMs(Candidate candidate) {
             long nowMs = clock.monotonicMs();
             HeardDevice device = devices.get(candidate.addresses().getFirst());
-            if (isDialing || device == null || neighbors.containsKey(device.address())) {
+            if (isDialing || device == null || hasLinkAsGood(device)) {
                 return Long.MAX_VALUE;
             }
             return device.isFresh(nowMs, stretch()) ? device.turnMs(ownPrefix, nowMs) : Long.MAX_VALUE;
+        }
+
+        private boolean hasLinkAsGood(HeardDevice device) {
+            LinkProfile link = neighbors.get(device.address());
+            return link != null && link.rank() >= profile.rank();
         }
 
         @Override

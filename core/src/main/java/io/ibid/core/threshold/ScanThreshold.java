@@ -4,6 +4,8 @@ package io.ibid.core.threshold;
 public enum ScanThreshold implements Threshold {
     /** Devices that are remembered. A further one replaces the one that has been unheard for longest, unless that is in range. */
     HEARD_DEVICES(Range.limit(256)),
+    /** Radio addresses of one device that are remembered because their dials have failed. */
+    FAILED_HANDLES(Range.limit(16)),
     /** The time of listening after which an unheard device is out of range. */
     UNHEARD_MS(Range.limit(10_000)),
     /** The time for which a device that is out of range is remembered, for a diagnosis. */
