@@ -57,7 +57,7 @@ class ArchitectureTest {
 
     /** The subpackages of a module, and a dot for its own package. Each may use only those after it. */
     private static final Map<String, String> LAYERS = Map.of(
-            "peer", "sdk runtime discovery transport rocksdb engine logging encryption disk platform threshold .",
+            "peer", "sdk runtime radio discovery transport rocksdb engine logging encryption disk platform threshold .",
             "server",
                     ". forward admin feed transfer api metrics sync auth audit console filter routing admission database http tls threshold",
             "cluster", "node feed objects replica control placement .",
@@ -68,6 +68,10 @@ class ArchitectureTest {
     /** The released API, whose packages name each other's types. They count as one package, above all others of {@code peer}. */
     private static final Set<String> SDK =
             Set.of("io.ibid", "io.ibid.legacy", "io.ibid.serialization", "io.ibid.transports");
+
+    /** The interface of radio drivers counts as a package of its own, which lower packages may use. */
+    private static final Pattern RADIO_SPI =
+            Pattern.compile("io\\.ibid\\.transports\\.Ditto(Radio|ByteStream|Advertisement).*");
 
     /** The one allowed cycle: the list of all benchmarks stands beside the classes that they share. */
     private static final String BENCHMARK_LIST = "io.ibid.bench.Bench";
@@ -105,7 +109,10 @@ class ArchitectureTest {
     }
 
     private static String packageOf(JavaClass type) {
-        return SDK.contains(type.getPackageName()) ? "io.ibid" : type.getPackageName();
+        return SDK.contains(type.getPackageName())
+                        && !RADIO_SPI.matcher(type.getName()).matches()
+                ? "io.ibid"
+                : type.getPackageName();
     }
 
     private static String moduleOf(String name) {

@@ -40,6 +40,32 @@ public interface DittoRadio extends AutoCloseable {
     interface Driver {
         /** Returns at once, with a radio that neither advertises nor scans. A missing adapter is a {@link Problem}, not a failure. */
         DittoRadio open(Listener listener);
+
+        /** The method that Ibid calls. A driver that can apply the settings overrides it. Ibid reopens a radio when they change. */
+        default DittoRadio open(Listener listener, Settings settings) {
+            return open(listener);
+        }
+    }
+
+    /** The part of a {@link DittoBluetoothLeConfig} that a driver applies. */
+    record Settings(
+            DittoAdvertisementPower advertisementPower,
+            DittoAdvertisementFrequency advertisementInterval,
+            int mtuRequest) {
+        private static final int MTU_MIN = 23;
+        private static final int MTU_MAX = 517;
+
+        public static final Settings DEFAULT =
+                new Settings(DittoAdvertisementPower.MEDIUM, DittoAdvertisementFrequency.HIGH, MTU_MAX);
+
+        public Settings {
+            Objects.requireNonNull(advertisementPower, "advertisementPower");
+            Objects.requireNonNull(advertisementInterval, "advertisementInterval");
+            if (mtuRequest < MTU_MIN || mtuRequest > MTU_MAX) {
+                throw new IllegalArgumentException(
+                        "bluetoothLe.mtuRequest must be from " + MTU_MIN + " to " + MTU_MAX + ", not " + mtuRequest);
+            }
+        }
     }
 
     /** Ibid's side of a radio. Any thread may call it, and no call blocks. */

@@ -9,6 +9,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.ibid.DittoBlockingStore;
 import io.ibid.legacy.LegacyStore;
+import io.ibid.transports.DittoByteStream;
+import io.ibid.transports.DittoRadio;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -23,6 +25,10 @@ class PeerArchitectureTest {
     private static final DescribedPredicate<JavaClass> ARE_SOCKETS = DescribedPredicate.describe(
             "are sockets",
             type -> SOCKETS.matcher(type.getBaseComponentType().getName()).matches());
+
+    /** The one public interface that lower packages call. It depends on none of them. */
+    private static final DescribedPredicate<JavaClass> RADIO_SPI =
+            JavaClass.Predicates.belongToAnyOf(DittoRadio.class, DittoByteStream.class);
 
     private static final JavaClasses IBID = new ClassFileImporter()
             .withImportOption(location -> !location.contains("/test-classes/"))
@@ -82,7 +88,8 @@ class PeerArchitectureTest {
                 .resideInAnyPackage("io.ibid.core..", "io.ibid.peer..")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(
-                        "io.ibid", "io.ibid.serialization..", "io.ibid.transports..", "io.ibid.legacy.."))
+                                "io.ibid", "io.ibid.serialization..", "io.ibid.transports..", "io.ibid.legacy..")
+                        .and(DescribedPredicate.not(RADIO_SPI)))
                 .check(IBID);
     }
 

@@ -1,6 +1,7 @@
 package io.ibid.peer.platform;
 
 import com.fasterxml.jackson.databind.Module;
+import io.ibid.transports.DittoRadio;
 import java.io.File;
 import java.util.List;
 import java.util.Locale;
@@ -71,6 +72,16 @@ public class Host {
     /** What Jackson needs here to map the application's classes. */
     public List<Module> jacksonModules() {
         return List.of();
+    }
+
+    /** Null if the host has no driver of its own. Must not block. */
+    public DittoRadio.@Nullable Driver bluetooth() {
+        return null;
+    }
+
+    /** A radio whose streams are TCP connections; null if the device has no Wi-Fi Aware. Must not block. */
+    public DittoRadio.@Nullable Driver wifiAware() {
+        return null;
     }
 
     /** Like the other events, this must not block. */
