@@ -322,6 +322,10 @@ public final class ConnectionChooser {
 
         @Override
         public boolean identified(PeerKey key, String address, String transport) {
+            if (gates.containsKey(peer.source())
+                    && !key.toString().startsWith(peer.candidate().keyPrefix())) {
+                return false; // a stranger has replayed the token, and relayed the dial to another device
+            }
             long nowMs = clock.monotonicMs();
             boolean isProbe = peer.key() == null && !peer.candidate().isForced();
             boolean isCancelled = peer.isDialCancelled(transport);

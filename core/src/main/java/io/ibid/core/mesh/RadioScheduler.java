@@ -38,7 +38,7 @@ public final class RadioScheduler {
         void scan(Scan mode);
 
         /** Calls the dialler exactly once, within a timeout of its own, even if the scheduler has stopped. */
-        void dial(String handle, Links.Dialler dialler);
+        void dial(String address, String handle, Links.Dialler dialler);
     }
 
     public enum Scan {
@@ -148,7 +148,7 @@ public final class RadioScheduler {
         }
         setDialing(true);
         String handle = device.handle();
-        radio.dial(handle, new Links.Dialler() {
+        radio.dial(address, handle, new Links.Dialler() {
             @Override
             public Link.Handler connected(Link link) {
                 setDialing(false);
