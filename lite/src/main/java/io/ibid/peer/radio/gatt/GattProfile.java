@@ -2,6 +2,7 @@ package io.ibid.peer.radio.gatt;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.UUID;
 
 /** Ibid's GATT service. Nothing in it needs pairing, or tells one device from another. */
@@ -24,10 +25,21 @@ public final class GattProfile {
     private GattProfile() {}
 
     public static byte[] info(int psm) {
-        return ByteBuffer.allocate(INFO_BYTES)
+        return info(psm, new byte[0]);
+    }
+
+    /** A device has one service for each database of each app. The present advertisement tells a dialler which one it has heard. */
+    public static byte[] info(int psm, byte[] advertisement) {
+        return ByteBuffer.allocate(INFO_BYTES + advertisement.length)
                 .put(VERSION)
                 .putShort((short) psm)
+                .put(advertisement)
                 .array();
+    }
+
+    public static boolean isOf(byte[] info, byte[] advertisement) {
+        int end = INFO_BYTES + advertisement.length;
+        return info.length >= end && Arrays.equals(Arrays.copyOfRange(info, INFO_BYTES, end), advertisement);
     }
 
     public static int psm(byte[] info) throws IOException {
