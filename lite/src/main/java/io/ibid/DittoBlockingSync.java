@@ -2,6 +2,7 @@ package io.ibid;
 
 import io.ibid.serialization.DittoCborSerializable;
 import io.ibid.transports.DittoLinkProfile;
+import io.ibid.transports.DittoRadio;
 import io.ibid.transports.DittoStreamTransport;
 import java.util.Map;
 import java.util.Set;
@@ -53,5 +54,10 @@ public final class DittoBlockingSync {
     /** See {@link DittoSync#addTransport}. */
     public DittoAsyncCancellable addTransport(String name, DittoLinkProfile profile, DittoStreamTransport transport) {
         return sync.addTransport(name, profile, transport);
+    }
+
+    /** See {@link DittoSync#setRadio}. */
+    public void setRadio(DittoRadio.@Nullable Driver driver) {
+        sync.setRadio(driver);
     }
 }

@@ -14,6 +14,7 @@ import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.serialization.DittoCborSerializable;
 import io.ibid.transports.DittoByteStream;
 import io.ibid.transports.DittoLinkProfile;
+import io.ibid.transports.DittoRadio;
 import io.ibid.transports.DittoStreamTransport;
 import java.util.Collections;
 import java.util.Map;
@@ -106,6 +107,20 @@ public final class DittoSync {
         } catch (IbidException e) {
             throw DittoException.of(e);
         }
+    }
+
+    /**
+     * Gives this instance its own Bluetooth driver, such as a simulated one. It is used while sync is active, {@code bluetoothLe} is enabled,
+     * and the instance has a shared key or a login. A radio that is open is replaced at once.
+     *
+     * @param driver null returns to the platform's driver
+     * @throws DittoException {@code store/closed}
+     */
+    public void setRadio(DittoRadio.@Nullable Driver driver) throws DittoException {
+        if (database.isClosed()) {
+            throw Closed.error(database.databaseId());
+        }
+        MainThread.runOff(() -> database.sync().setRadio(driver));
     }
 
     /** Goes over to the configuration that is in force now. */

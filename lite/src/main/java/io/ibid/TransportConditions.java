@@ -1,8 +1,11 @@
 package io.ibid;
 
 import io.ibid.core.sync.status.AddressStatus;
+import io.ibid.peer.radio.RadioKind;
+import io.ibid.peer.radio.RadioStatus;
 import io.ibid.peer.sdk.Watches;
 import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.transports.DittoRadio.Problem;
 import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
@@ -37,6 +40,41 @@ final class TransportConditions {
         if (conditions.containsKey(source)) {
             set(source, condition);
         }
+    }
+
+    void setRadio(RadioStatus radio) {
+        boolean isBluetooth = radio.kind() == RadioKind.BLUETOOTH;
+        DittoConditionSource source = isBluetooth ? DittoConditionSource.Bluetooth : DittoConditionSource.WifiAware;
+        DittoTransportCondition absent = conditionOf(Problem.Kind.NO_ADAPTER, isBluetooth);
+        set(
+                source,
+                switch (radio.state()) {
+                    case NO_DRIVER -> absent;
+                    case STOPPED, DISABLED ->
+                        conditions.get(source) == absent ? absent : DittoTransportCondition.Unknown;
+                    case NO_CREDENTIAL, STARTING -> DittoTransportCondition.Unknown;
+                    case BLOCKED, ON ->
+                        radio.problems().isEmpty()
+                                ? DittoTransportCondition.Ok
+                                : conditionOf(radio.problems().get(0).kind(), isBluetooth);
+                });
+    }
+
+    private static DittoTransportCondition conditionOf(Problem.Kind problem, boolean isBluetooth) {
+        return switch (problem) {
+            case NO_ADAPTER ->
+                isBluetooth ? DittoTransportCondition.NoBleHardware : DittoTransportCondition.WifiDisabled;
+            case SWITCHED_OFF ->
+                isBluetooth ? DittoTransportCondition.BleDisabled : DittoTransportCondition.WifiDisabled;
+            case NO_SCAN_PERMISSION ->
+                isBluetooth ? DittoTransportCondition.NoBleCentralPermission : DittoTransportCondition.GenericFailure;
+            case NO_ADVERTISE_PERMISSION ->
+                isBluetooth
+                        ? DittoTransportCondition.NoBlePeripheralPermission
+                        : DittoTransportCondition.GenericFailure;
+            case UNAVAILABLE -> DittoTransportCondition.TemporarilyUnavailable;
+            case UNSTABLE_LINKS, TRACKABLE -> DittoTransportCondition.Ok;
+        };
     }
 
     /** The conditions that were set, with the outcome of dialling for each transport that has no failure of its own. */

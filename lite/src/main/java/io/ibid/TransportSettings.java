@@ -2,11 +2,12 @@ package io.ibid;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.radio.RadioKind;
+import io.ibid.peer.radio.RadioStatus;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.transports.DittoHttpListenConfig;
 import io.ibid.transports.DittoLanConfig;
-import io.ibid.transports.DittoPeerToPeer;
 import io.ibid.transports.DittoTcpListenConfig;
 import io.ibid.transports.DittoTransportConfig;
 import java.nio.file.Path;
@@ -60,16 +61,27 @@ final class TransportSettings {
     }
 
     /**
-     * Says once for each setting that asks for something and has no effect.
+     * Radios are on by default, so a missing driver is mentioned once, and only if the peer has no other way to meet others.
      *
      * @param server the URL that the instance was made for; null: none
      */
-    static void warnOfInert(DittoTransportConfig config, @Nullable String server) {
-        // These are on by default, so they are mentioned only when the peer has no other way to meet others.
-        if (server == null && lanMode(config) != LanMode.MDNS && hasNoAddress(config)) {
-            DittoPeerToPeer peerToPeer = config.getPeerToPeer();
-            warn(peerToPeer.getBluetoothLe().isEnabled(), "peerToPeer.bluetoothLe");
-            warn(peerToPeer.getWifiAware().isEnabled(), "peerToPeer.wifiAware");
+    static void warnOfMissingDrivers(DittoTransportConfig config, @Nullable String server, List<RadioStatus> radios) {
+        List<RadioStatus> enabled = radios.stream()
+                .filter(radio -> radio.state() != RadioStatus.State.DISABLED)
+                .toList();
+        boolean hasRadio = enabled.stream().anyMatch(radio -> radio.state() != RadioStatus.State.NO_DRIVER);
+        if (hasRadio || server != null || lanMode(config) == LanMode.MDNS || !hasNoAddress(config)) {
+            return;
+        }
+        for (RadioStatus radio : enabled) {
+            boolean isBluetooth = radio.kind() == RadioKind.BLUETOOTH;
+            String setting = isBluetooth ? "peerToPeer.bluetoothLe" : "peerToPeer.wifiAware";
+            if (TOLD.add(setting)) {
+                SdkLog.LOG.warn(
+                        "The setting {} has no effect without a driver. It needs ibid-android and the radio's permissions in the manifest{}",
+                        setting,
+                        isBluetooth ? ", or ibid-bluez on Linux" : "");
+            }
         }
     }
 

@@ -2,6 +2,8 @@ package io.ibid;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.discovery.LanStatus;
+import io.ibid.peer.radio.RadioKind;
+import io.ibid.peer.radio.RadioMode;
 import io.ibid.peer.runtime.HttpListener;
 import io.ibid.peer.runtime.HttpOptions;
 import io.ibid.peer.runtime.HttpServer;
@@ -10,7 +12,9 @@ import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.runtime.sync.SyncClasses;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.transports.DittoBluetoothLeConfig;
 import io.ibid.transports.DittoHttpListenConfig;
+import io.ibid.transports.DittoRadio;
 import io.ibid.transports.DittoTransportConfig;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -45,6 +49,9 @@ final class Transports {
             database.sync().expectRemotePeer(true);
         }
         database.sync().whenLanStateChanges(this::onLanStateChanged);
+        for (RadioKind kind : RadioKind.values()) {
+            database.sync().radio(kind).whenConditionChanges(conditions::setRadio);
+        }
     }
 
     private void onLanStateChanged(LanStatus.State state) {
@@ -58,9 +65,23 @@ final class Transports {
         }
     }
 
-    private void configureLan(DittoTransportConfig now) {
+    private void configureDiscovery(DittoTransportConfig now) {
         database.sync()
                 .configureLan(TransportSettings.lanMode(now), now.getGlobal().getSyncGroup());
+        DittoBluetoothLeConfig bluetooth = now.getPeerToPeer().getBluetoothLe();
+        configureRadio(
+                RadioKind.BLUETOOTH,
+                bluetooth.isEnabled(),
+                new DittoRadio.Settings(
+                        bluetooth.getAdvertisementPower(),
+                        bluetooth.getAdvertisementInterval(),
+                        bluetooth.getMtuRequest()));
+        configureRadio(
+                RadioKind.WIFI_AWARE, now.getPeerToPeer().getWifiAware().isEnabled(), DittoRadio.Settings.DEFAULT);
+    }
+
+    private void configureRadio(RadioKind kind, boolean isEnabled, DittoRadio.Settings settings) {
+        database.sync().radio(kind).configure(isEnabled ? RadioMode.IF_AVAILABLE : RadioMode.OFF, settings);
     }
 
     boolean isMdnsEnabled() {
@@ -101,15 +122,15 @@ final class Transports {
     synchronized void start(@Nullable String server) throws DittoException {
         SyncClasses.preload();
         DittoTransportConfig now = config.get();
-        TransportSettings.warnOfInert(now, server);
         TransportSettings.warnOfStrangers(connect);
-        configureLan(now);
+        configureDiscovery(now);
         DittoConditionSource source = DittoConditionSource.WebSocket;
         try {
             serve(now.getListen().getHttp());
             source = DittoConditionSource.Tcp;
             database.sync().start(TransportSettings.listen(now), dialled(now, server));
             conditions.set(source, DittoTransportCondition.Ok);
+            TransportSettings.warnOfMissingDrivers(now, server, database.sync().radioStatuses());
         } catch (IbidException e) {
             stopServing();
             conditions.set(source, TransportSettings.condition(e));
@@ -120,8 +141,8 @@ final class Transports {
     /** Goes over to the configuration that is in force now; what cannot be had is logged and shows as a condition. */
     synchronized void change(@Nullable String server) {
         DittoTransportConfig now = config.get();
-        TransportSettings.warnOfInert(now, server);
-        configureLan(now);
+        configureDiscovery(now);
+        TransportSettings.warnOfMissingDrivers(now, server, database.sync().radioStatuses());
         conditions.set(DittoConditionSource.Tcp, DittoTransportCondition.Ok);
         try {
             serve(now.getListen().getHttp());

@@ -2,7 +2,7 @@ package io.ibid.cli.client;
 
 import static io.ibid.server.threshold.ServerThreshold.BACKUP_STALL_MS;
 
-import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.peer.platform.Watchdog;
 import io.ibid.server.admin.BackupHandler;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.message.CommandFailure;

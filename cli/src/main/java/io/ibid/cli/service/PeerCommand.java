@@ -52,7 +52,7 @@ public final class PeerCommand implements Callable<Integer> {
     private String devToken = ConnectOptions.DEFAULT_DEV_TOKEN;
 
     @Mixin
-    private LanOptions lan = new LanOptions();
+    private DiscoveryOptions nearby = new DiscoveryOptions();
 
     @Option(
             names = "--fetch-attachments",
@@ -86,8 +86,8 @@ public final class PeerCommand implements Callable<Integer> {
         DatabaseOptions database = options.secured(DatabaseOptions.peer(options.folder(), options.databaseId()));
         boolean hasSharedKey = database.sharedKey() != null;
         Consumer<OpenDatabase> connections = connect.forPeer(hasSharedKey, devToken);
-        Consumer<SyncControl> discovery =
-                lan.check(hasSharedKey || connect.hasUrl(), spec.commandLine().getErr());
+        Consumer<SyncControl> discovery = nearby.check(
+                hasSharedKey || connect.hasUrl(), spec.commandLine().getErr());
         try (ServingProcess process = service.start(database, spec.commandLine())) {
             process.configure(connections.andThen(open -> discovery.accept(open.sync())));
             if (fetchAttachments) {
@@ -97,7 +97,7 @@ public final class PeerCommand implements Callable<Integer> {
                 process.http(options.http(httpAddress));
             }
             process.sync(listeners, connect.addresses());
-            if (lan.isEnabled() || !connect.addresses().isEmpty()) {
+            if (nearby.isEnabled() || !connect.addresses().isEmpty()) {
                 connect.noteIfUnsubscribed(spec.commandLine().getErr(), "peer", "no documents");
             }
             return process.serve();

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * @param heard the neighbours in range
  * @param lost the neighbours that have recently gone out of range
  * @param strangers how many addresses have recently advertised another credential, database or sync group
- * @param lastDialFailure null if the last dial succeeded, or its neighbour is out of range
+ * @param lastDialFailure null if the last dial succeeded, or its neighbour is out of range or in the mesh
  */
 public record RadioStatus(
         RadioKind kind,

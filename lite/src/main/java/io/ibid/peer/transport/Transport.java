@@ -44,19 +44,21 @@ import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.security.KeyPair;
 import java.util.Collection;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The network side of one database: dials for the core, and listens for peers. Every event is handed to the loop; no call blocks longer than
  * it takes to bind a port.
  *
- * <p>An address is {@code HOST:PORT} for TCP, a URL for a WebSocket, or that of a {@link CustomTransport}. A peer with neither a shared key
+ * <p>An address is {@code HOST:PORT} for TCP, a URL for a WebSocket, or that of a radio's neighbour or a {@link CustomTransport}. A peer with neither a shared key
  * nor a server listens and dials on loopback addresses only.
  */
 public final class Transport implements Links, AutoCloseable {
@@ -69,8 +71,11 @@ public final class Transport implements Links, AutoCloseable {
     private final OpenLinks links;
     private final IncomingConnections incoming;
     private final Set<TcpListener> listeners = ConcurrentHashMap.newKeySet();
+    private final Map<String, RadioRoute> radios = new ConcurrentHashMap<>();
     private volatile Set<String> configuredAddresses = Set.of();
     private volatile Runnable credentialListener = () -> {};
+
+    private record RadioRoute(Predicate<String> isAddress, Links links) {}
 
     /** Told about every accepted connection, on the loop. */
     @FunctionalInterface
@@ -221,6 +226,22 @@ public final class Transport implements Links, AutoCloseable {
         incoming.accept(socket, acceptor);
     }
 
+    /** Hands the dials of a radio's addresses to its scheduler, in place of an earlier radio of that name. */
+    public void routeRadio(String name, Predicate<String> isAddress, Links scheduler) {
+        radios.put(name, new RadioRoute(isAddress, scheduler));
+    }
+
+    /** Authenticates a stream that a radio has dialled, and starts its link. Blocks. */
+    public void dialRadio(MessagePipe pipe, Dialler dialler) throws IOException {
+        authenticator.requireCredential(false);
+        start(authenticator.authenticate(pipe, true), true, dialler);
+    }
+
+    /** Takes over a stream that a radio has accepted. Does not block. */
+    public void attachRadio(MessagePipe pipe, Acceptor acceptor) {
+        incoming.accept(pipe, acceptor);
+    }
+
     /** Takes over a connection of a port that {@link #listenRaw} has opened. Does not block. */
     public void attachTcp(TcpConnection connection, Acceptor acceptor) {
         incoming.accept("peer port", connection.socket, acceptor);
@@ -276,6 +297,12 @@ public final class Transport implements Links, AutoCloseable {
 
     @Override
     public void dial(String address, Dialler dialler) {
+        for (RadioRoute radio : radios.values()) {
+            if (radio.isAddress().test(address) && !configuredAddresses.contains(address)) {
+                radio.links().dial(address, dialler);
+                return;
+            }
+        }
         Platform.current().startIo("ibid-dial-" + address, () -> {
             try {
                 if (custom.has(address)) {

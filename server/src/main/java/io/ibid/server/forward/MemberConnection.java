@@ -4,7 +4,7 @@ import static io.ibid.server.threshold.ForwardingThreshold.MEMBER_TIMEOUT_MS;
 
 import io.helidon.common.buffers.DataReader;
 import io.ibid.core.value.ByteWriter;
-import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.peer.platform.Watchdog;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.server.tls.ClusterTls;
 import java.io.EOFException;

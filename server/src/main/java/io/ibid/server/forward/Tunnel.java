@@ -3,7 +3,7 @@ package io.ibid.server.forward;
 import io.helidon.common.buffers.DataReader;
 import io.helidon.websocket.WsCloseCodes;
 import io.helidon.websocket.WsOpCode;
-import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.peer.platform.Watchdog;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

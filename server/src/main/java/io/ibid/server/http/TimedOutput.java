@@ -2,7 +2,7 @@ package io.ibid.server.http;
 
 import io.helidon.webserver.CloseConnectionException;
 import io.ibid.core.threshold.Threshold;
-import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.peer.platform.Watchdog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;

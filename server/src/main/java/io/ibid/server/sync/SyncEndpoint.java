@@ -16,7 +16,7 @@ import io.helidon.websocket.WsSession;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.peer.platform.Watchdog;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.admission.Admission;

@@ -2,7 +2,7 @@ package io.ibid.server.tls;
 
 import static io.ibid.server.threshold.ListenerThreshold.HTTPS_HANDSHAKE_MS;
 
-import io.ibid.peer.runtime.thread.Watchdog;
+import io.ibid.peer.platform.Watchdog;
 import java.io.ByteArrayInputStream;
 import java.io.EOFException;
 import java.io.IOException;

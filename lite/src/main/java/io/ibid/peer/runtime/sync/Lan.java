@@ -17,6 +17,7 @@ import io.ibid.peer.discovery.Neighbour;
 import io.ibid.peer.discovery.NeighbourFile;
 import io.ibid.peer.discovery.NeighbourTable;
 import io.ibid.peer.platform.Threads;
+import io.ibid.peer.radio.RadioKind;
 import io.ibid.peer.runtime.thread.Loop;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.stream.PeerAddress;
@@ -80,7 +81,7 @@ final class Lan {
     private final Map<String, List<Candidate>> published = new HashMap<>();
 
     private LanMode mode = LanMode.LISTED_PEERS;
-    private long syncGroup;
+    private volatile long syncGroup;
     /** Null while sync is stopped. Read once at each start. */
     private @Nullable InterfaceFilter interfaces;
     /** Runs while mDNS or a port is asked for. */
@@ -113,7 +114,8 @@ final class Lan {
         loop.execute(() -> database.setSyncGroup(newSyncGroup));
         reconcile();
         if (isTurnedOff) {
-            loop.execute(() -> database.chooser().disconnectAll("the peer has turned the LAN off"));
+            loop.execute(() ->
+                    database.chooser().disconnect(name -> !RadioKind.isRadio(name), "the peer has turned the LAN off"));
         }
     }
 
@@ -194,7 +196,8 @@ final class Lan {
         return transport.canAuthenticate() ? State.NO_INTERFACE : State.NO_CREDENTIAL;
     }
 
-    private Membership membership() {
+    /** Takes no lock. The radios use it too. */
+    Membership membership() {
         return Membership.of(setup.self(), setup.databaseId(), syncGroup, setup.sharedKey(), transport.credential());
     }
 

@@ -17,7 +17,13 @@ import io.ibid.core.sync.status.SyncStatus;
 import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.LanStatus;
+import io.ibid.peer.radio.RadioContext;
+import io.ibid.peer.radio.RadioKind;
+import io.ibid.peer.radio.RadioMode;
+import io.ibid.peer.radio.RadioStatus;
+import io.ibid.peer.radio.RadioTransport;
 import io.ibid.peer.runtime.thread.Loop;
+import io.ibid.peer.runtime.thread.SystemClock;
 import io.ibid.peer.transport.Transport;
 import io.ibid.peer.transport.link.Wire;
 import io.ibid.peer.transport.login.Logins;
@@ -30,8 +36,10 @@ import io.ibid.peer.transport.tls.Authorities;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.transports.DittoRadio;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -72,6 +80,7 @@ public final class SyncControl {
     private final Supplier<IbidException> closedError;
     private final Runnable onStart;
     private final Lan lan;
+    private final Map<RadioKind, RadioTransport> radios = new EnumMap<>(RadioKind.class);
     private final SystemCollection remotePeers;
     /** Empty unless ACTIVE. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
@@ -101,6 +110,11 @@ public final class SyncControl {
         this.closedError = closedError;
         this.onStart = onStart;
         this.lan = new Lan(lanSetup, database, loop, transport, this::listen);
+        RadioContext context = new RadioContext(
+                database, loop, new SystemClock(), transport, link -> gate.admit(link, database.sync()::accept));
+        for (RadioKind kind : RadioKind.values()) {
+            radios.put(kind, new RadioTransport(kind, context, lan::membership));
+        }
         this.remotePeers = database.sync().systemCollections().stream()
                 .filter(collection -> collection.name().equals("sync_peers"))
                 .findFirst()
@@ -121,6 +135,7 @@ public final class SyncControl {
                 lan.wakeUp();
             }
         }
+        radios.values().forEach(RadioTransport::wakeUp); // also for a credential that is the same, but revoked
     }
 
     /**
@@ -325,6 +340,7 @@ public final class SyncControl {
             database.sync().start();
         });
         lan.start();
+        radios.values().forEach(RadioTransport::start);
     }
 
     /**
@@ -378,11 +394,13 @@ public final class SyncControl {
     /** Allows links between discovered peers only within this group. Configured addresses ignore it. */
     public void setSyncGroup(long group) {
         lan.setSyncGroup(group);
+        radios.values().forEach(RadioTransport::reconcile);
     }
 
     /** Sets how peers are found on the local network, and {@link #setSyncGroup the sync group}. The default is {@code LISTED_PEERS}. */
     public void configureLan(LanMode mode, long syncGroup) {
         lan.configure(mode, syncGroup);
+        radios.values().forEach(RadioTransport::reconcile);
     }
 
     /** Any thread; does not block. */
@@ -393,6 +411,25 @@ public final class SyncControl {
     /** The listener must not block. */
     public void whenLanStateChanges(Consumer<LanStatus.State> listener) {
         lan.whenStateChanges(listener);
+    }
+
+    /** Gives this database a Bluetooth driver of its own; null returns to the platform's. */
+    public void setRadio(DittoRadio.@Nullable Driver driver) {
+        radio(RadioKind.BLUETOOTH).setDriver(driver);
+    }
+
+    /** Radios are off by default. Turning one off closes only its own links. */
+    public void setRadioEnabled(RadioKind kind, boolean isEnabled) {
+        radio(kind).configure(isEnabled ? RadioMode.REQUESTED : RadioMode.OFF, DittoRadio.Settings.DEFAULT);
+    }
+
+    public RadioTransport radio(RadioKind kind) {
+        return Objects.requireNonNull(radios.get(kind));
+    }
+
+    /** One for each kind of radio. Any thread; does not block. */
+    public List<RadioStatus> radioStatuses() {
+        return radios.values().stream().map(RadioTransport::status).toList();
     }
 
     private static void trying(Runnable attempt, Consumer<RuntimeException> failed) {
@@ -468,6 +505,7 @@ public final class SyncControl {
             lan.stop();
             closeListeners();
             onLoop(() -> database.sync().stop());
+            radios.values().forEach(RadioTransport::stop);
             configure(List.of());
         }
     }
@@ -502,6 +540,7 @@ public final class SyncControl {
     public void parametersChanged() {
         onLoop(database::parametersChanged);
         lan.reconcile();
+        radios.values().forEach(RadioTransport::reconcile);
     }
 
     /** Sets {@code power_profile}, unless the database is closed. */

@@ -44,6 +44,9 @@ public final class NetworkErrors {
         if (failure instanceof ConnectionException known) {
             return known.failure();
         }
+        if (failure instanceof SSLException && failure.getCause() instanceof ConnectionException belowTls) {
+            return belowTls.failure();
+        }
         if (failure instanceof CredentialRejectedException rejected) {
             return rejected.failure();
         }

@@ -1,4 +1,4 @@
-package io.ibid.peer.runtime.thread;
+package io.ibid.peer.platform;
 
 import io.ibid.core.threshold.Threshold;
 import java.util.concurrent.CompletableFuture;

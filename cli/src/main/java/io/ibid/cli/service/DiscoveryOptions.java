@@ -2,6 +2,7 @@ package io.ibid.cli.service;
 
 import io.ibid.cli.terminal.Console;
 import io.ibid.cli.terminal.Installation;
+import io.ibid.peer.radio.RadioKind;
 import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.transfer.message.CommandFailure;
@@ -9,8 +10,8 @@ import java.io.PrintWriter;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;
 
-/** The options of {@code peer} for finding other peers on the local network. */
-final class LanOptions {
+/** The options of {@code peer} for finding other peers on the local network and by Bluetooth. */
+final class DiscoveryOptions {
     private static final long MAX_SYNC_GROUP = 0xFFFF_FFFFL;
 
     @Option(
@@ -20,6 +21,12 @@ final class LanOptions {
     private boolean lan;
 
     @Option(
+            names = "--bluetooth",
+            description =
+                    "Find the peers of this database by Bluetooth LE, and sync with them. Needs Linux with BlueZ, and --shared-key or a login.")
+    private boolean bluetooth;
+
+    @Option(
             names = "--sync-group",
             paramLabel = "N",
             description =
@@ -27,7 +34,7 @@ final class LanOptions {
     private long syncGroup;
 
     boolean isEnabled() {
-        return lan;
+        return lan || bluetooth;
     }
 
     /**
@@ -39,13 +46,17 @@ final class LanOptions {
         if (syncGroup < 0 || syncGroup > MAX_SYNC_GROUP) {
             throw CommandFailure.usage("--sync-group must be from 0 to " + MAX_SYNC_GROUP + ", not " + syncGroup);
         }
-        if (lan && !canAuthenticate) {
+        if (isEnabled() && !canAuthenticate) {
             Console.warning(
                     err,
-                    "--lan finds no peers without a credential. Create a key with " + Installation.CURRENT.program()
+                    (lan ? "--lan" : "--bluetooth") + " finds no peers without a credential. Create a key with "
+                            + Installation.CURRENT.program()
                             + " keygen FILE and give every peer --shared-key FILE, or log in with --connect URL --login"
                             + " PROVIDER:TOKEN");
         }
-        return sync -> sync.configureLan(lan ? LanMode.MDNS : LanMode.LISTED_PEERS, syncGroup);
+        return sync -> {
+            sync.configureLan(lan ? LanMode.MDNS : LanMode.LISTED_PEERS, syncGroup);
+            sync.setRadioEnabled(RadioKind.BLUETOOTH, bluetooth);
+        };
     }
 }

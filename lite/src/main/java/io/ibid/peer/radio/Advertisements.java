@@ -1,0 +1,48 @@
+package io.ibid.peer.radio;
+
+import io.ibid.peer.threshold.RadioThreshold;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+
+/** Sorts what a radio hears: queues the advertisements of neighbours for the loop, and only counts those of strangers. Thread-safe. */
+final class Advertisements {
+    record Heard(int prefix, String handle, int rssi) {}
+
+    private final RadioTokens tokens;
+    private final Map<String, Heard> queued = new LinkedHashMap<>();
+    private final Map<String, Long> strangersHeardMs = new HashMap<>();
+
+    Advertisements(RadioTokens tokens) {
+        this.tokens = tokens;
+    }
+
+    /** Returns whether the caller must arrange for a {@link #drain}. */
+    synchronized boolean add(String handle, byte[] token, int rssi, long nowMs) {
+        OptionalInt prefix = tokens.read(token);
+        if (prefix.isEmpty()) {
+            if (strangersHeardMs.containsKey(handle) || !RadioThreshold.RADIO_STRANGERS.isReachedBy(strangers(nowMs))) {
+                strangersHeardMs.put(handle, nowMs);
+            }
+            return false;
+        }
+        boolean isFirst = queued.isEmpty();
+        if (!RadioThreshold.RADIO_QUEUED_SIGHTINGS.isReachedBy(queued.size())) {
+            queued.put(handle, new Heard(prefix.getAsInt(), handle, rssi));
+        }
+        return isFirst;
+    }
+
+    synchronized List<Heard> drain() {
+        List<Heard> all = List.copyOf(queued.values());
+        queued.clear();
+        return all;
+    }
+
+    synchronized int strangers(long nowMs) {
+        strangersHeardMs.values().removeIf(heardMs -> RadioThreshold.RADIO_STRANGER_MS.isReachedBy(nowMs - heardMs));
+        return strangersHeardMs.size();
+    }
+}

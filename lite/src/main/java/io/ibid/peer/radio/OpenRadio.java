@@ -1,0 +1,217 @@
+package io.ibid.peer.radio;
+
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.Links;
+import io.ibid.core.mesh.CandidateStatus;
+import io.ibid.core.mesh.RadioScheduler;
+import io.ibid.peer.discovery.Membership;
+import io.ibid.peer.platform.Platform;
+import io.ibid.peer.radio.RadioStatus.Sighting;
+import io.ibid.peer.radio.RadioStatus.State;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.transports.DittoByteStream;
+import io.ibid.transports.DittoRadio;
+import io.ibid.transports.DittoRadio.Problem;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** One radio under one membership. It joins the core's {@link RadioScheduler}, on the loop, to the driver and to TLS. Thread-safe. */
+final class OpenRadio {
+    private record FailedDial(String address, ConnectionFailure failure) {}
+
+    private final RadioKind kind;
+    private final RadioContext context;
+    private final Runnable onChange;
+    private final Advertisements advertisements;
+    private final RadioStreams streams;
+    private final DriverThread driver;
+    private final RadioScheduler scheduler;
+
+    /** The worst first; null until the driver has reported its condition. */
+    private volatile @Nullable List<Problem> problems;
+
+    private volatile @Nullable FailedDial failedDial;
+    private volatile boolean isClosed;
+
+    /** @param onChange is called when the status or the credential may have changed, and must not block */
+    OpenRadio(
+            RadioKind kind, RadioContext context, DittoRadio.Driver driver, Membership membership, Runnable onChange) {
+        RadioTokens tokens = new RadioTokens(membership);
+        this.kind = kind;
+        this.context = context;
+        this.onChange = onChange;
+        this.advertisements = new Advertisements(tokens);
+        this.streams = new RadioStreams(kind);
+        this.driver = new DriverThread(kind, driver, tokens, new DriverEvents());
+        this.scheduler =
+                new RadioScheduler(context.database().chooser(), new Commands(), kind.transport(), kind.profile());
+    }
+
+    /** @param adapterFreed what {@link #close} of the previous radio has returned */
+    void start(CountDownLatch adapterFreed) {
+        context.transport().routeRadio(kind.transport(), scheduler::isAddress, scheduler::dial);
+        driver.start(adapterFreed);
+    }
+
+    void setBackground(boolean isInBackground) {
+        context.loop().execute(() -> scheduler.setBackground(isInBackground));
+    }
+
+    /** Ends this radio's links and no others. The result opens when the driver has closed the radio. */
+    CountDownLatch close() {
+        isClosed = true;
+        context.loop().execute(this::followCondition);
+        driver.close();
+        streams.close();
+        return driver.ended();
+    }
+
+    /** Loop. */
+    private void followCondition() {
+        if (!isClosed && stateWith(problems) == State.ON) {
+            scheduler.start();
+        } else {
+            scheduler.stop("the peer has turned " + kind.title() + " off");
+            driver.stopAdvertising();
+        }
+    }
+
+    /** A radio that cannot advertise still dials, and one whose scan was refused keeps its links. */
+    private static State stateWith(@Nullable List<Problem> present) {
+        if (present == null) {
+            return State.STARTING;
+        }
+        return present.stream().anyMatch(problem -> problem.kind().compareTo(Problem.Kind.NO_SCAN_PERMISSION) <= 0)
+                ? State.BLOCKED
+                : State.ON;
+    }
+
+    RadioStatus status(boolean isRequested) {
+        List<RadioScheduler.Sighting> sightings = scheduler.sightings();
+        long nowMs = context.clock().monotonicMs();
+        List<Sighting> heard = new ArrayList<>();
+        List<Sighting> lost = new ArrayList<>();
+        FailedDial failed = failedDial;
+        ConnectionFailure failure = null;
+        for (RadioScheduler.Sighting seen : sightings) {
+            (seen.isInRange() ? heard : lost)
+                    .add(new Sighting(seen.address(), seen.keyPrefix(), seen.rssi(), nowMs - seen.lastSeenMs()));
+            if (failed != null
+                    && seen.isInRange()
+                    && seen.address().equals(failed.address())
+                    && !isInMesh(failed.address())) {
+                failure = failed.failure();
+            }
+        }
+        List<Problem> present = problems;
+        return new RadioStatus(
+                kind,
+                stateWith(present),
+                isRequested,
+                present == null ? List.of() : present,
+                List.copyOf(heard),
+                List.copyOf(lost),
+                advertisements.strangers(nowMs),
+                failure);
+    }
+
+    private boolean isInMesh(String address) {
+        return context.database().chooser().statuses().stream()
+                .filter(status -> status.candidate().addresses().contains(address))
+                .map(CandidateStatus::state)
+                .anyMatch(state -> state == CandidateStatus.State.CONNECTED || state == CandidateStatus.State.RELAYED);
+    }
+
+    private void secure(String address, DittoByteStream stream, Links.Dialler dialler) {
+        RadioPipe pipe = streams.add(address, stream);
+        try {
+            failedDial = null;
+            context.transport().dialRadio(pipe, dialler);
+        } catch (IOException | RuntimeException failed) {
+            pipe.close();
+            ConnectionFailure failure = NetworkErrors.classify(failed);
+            onDialFailed(
+                    address,
+                    failure.kind() == ConnectionFailure.Kind.ABANDONED
+                            ? pipe.broken().failure()
+                            : failure,
+                    dialler);
+        }
+    }
+
+    private ConnectionFailure unreachable(Throwable failed) {
+        String cause = failed instanceof TimeoutException ? "the dial timed out" : NetworkErrors.describe(failed);
+        return new ConnectionFailure(
+                ConnectionFailure.Kind.NO_RESPONSE,
+                "the device is out of " + kind.title() + " range, or busy: " + cause);
+    }
+
+    private void onDialFailed(String address, ConnectionFailure failure, Links.Dialler dialler) {
+        failedDial = new FailedDial(address, failure);
+        context.loop().execute(() -> dialler.failed(failure));
+        onChange.run();
+    }
+
+    /** Loop only. */
+    private final class Commands implements RadioScheduler.Radio {
+        @Override
+        public void advertise() {
+            driver.advertise();
+            onChange.run(); // no event announces the expiry of a certificate
+        }
+
+        @Override
+        public void scan(RadioScheduler.Scan mode) {
+            driver.scan(DittoRadio.ScanMode.valueOf(mode.name()));
+        }
+
+        @Override
+        public void dial(String address, String handle, Links.Dialler dialler) {
+            var unused = driver.dial(handle).whenComplete((stream, failed) -> {
+                if (failed == null) {
+                    Platform.current().startIo("ibid-dial-" + address, () -> secure(address, stream, dialler));
+                } else {
+                    onDialFailed(address, unreachable(failed), dialler);
+                }
+            });
+        }
+    }
+
+    private final class DriverEvents implements DittoRadio.Listener {
+        @Override
+        public void onSeen(String handle, byte[] advertisement, int rssi) {
+            Objects.requireNonNull(handle, "handle");
+            if (advertisements.add(handle, advertisement, rssi, context.clock().monotonicMs())) {
+                context.loop()
+                        .execute(() -> advertisements
+                                .drain()
+                                .forEach(heard -> scheduler.onSeen(heard.prefix(), heard.handle(), heard.rssi())));
+            }
+        }
+
+        @Override
+        public void onAccepted(DittoByteStream stream) {
+            RadioPipe pipe = streams.addAccepted(stream);
+            if (!pipe.isClosed()) {
+                context.transport().attachRadio(pipe, context.acceptor());
+            }
+        }
+
+        @Override
+        public void onCondition(List<Problem> present) {
+            List<Problem> sorted =
+                    present.stream().sorted(Comparator.comparing(Problem::kind)).toList();
+            if (!isClosed && !sorted.equals(problems)) {
+                problems = sorted;
+                context.loop().execute(OpenRadio.this::followCondition);
+                onChange.run();
+            }
+        }
+    }
+}

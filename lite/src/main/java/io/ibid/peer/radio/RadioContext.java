@@ -1,0 +1,14 @@
+package io.ibid.peer.radio;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.env.Clock;
+import io.ibid.peer.transport.Transport;
+import java.util.concurrent.Executor;
+
+/**
+ * What a radio uses of its database.
+ *
+ * @param acceptor takes the links that neighbours have dialled
+ */
+public record RadioContext(
+        Database database, Executor loop, Clock clock, Transport transport, Transport.Acceptor acceptor) {}

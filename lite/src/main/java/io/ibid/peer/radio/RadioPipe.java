@@ -1,0 +1,146 @@
+package io.ibid.peer.radio;
+
+import io.ibid.core.env.ConnectionFailure;
+import io.ibid.core.env.LinkProfile;
+import io.ibid.core.env.Logs;
+import io.ibid.peer.platform.Threads;
+import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.peer.transport.stream.MessagePipe;
+import io.ibid.peer.transport.stream.NetworkErrors;
+import io.ibid.transports.DittoByteStream;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+
+/**
+ * A driver's stream as a pipe for TLS. Each direction calls the driver on a platform thread of its own: a native call would pin the carrier
+ * of a virtual thread, and closing must end a read or write even if the driver does not.
+ */
+final class RadioPipe implements MessagePipe {
+    private static final Logger log = Logs.of(RadioPipe.class);
+
+    private static final int READ_BYTES = 16 << 10;
+
+    private final RadioKind kind;
+    private final String address;
+    private final DittoByteStream stream;
+    private final byte[] buffer = new byte[READ_BYTES];
+    private final ExecutorService reader = Executors.newSingleThreadExecutor(Threads.daemons("ibid-radio-read"));
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(Threads.daemons("ibid-radio-write"));
+    private final Set<FutureTask<?>> calls = ConcurrentHashMap.newKeySet();
+    private final AtomicLong sentBytes = new AtomicLong();
+    private final AtomicBoolean isClosed = new AtomicBoolean();
+
+    RadioPipe(RadioKind kind, String address, DittoByteStream stream) {
+        this.kind = kind;
+        this.address = address;
+        this.stream = stream;
+    }
+
+    @Override
+    public long write(List<byte[]> messages) throws IOException {
+        long bytes = messages.stream().mapToLong(message -> message.length).sum();
+        sentBytes.addAndGet(bytes);
+        return call(writer, () -> {
+            for (byte[] message : messages) {
+                stream.output().write(message);
+            }
+            stream.output().flush();
+            return bytes;
+        });
+    }
+
+    /** TLS announces an orderly end by itself, so the end of the stream is a broken link. */
+    @Override
+    public byte[] read() throws IOException {
+        int count = call(reader, () -> stream.input().read(buffer));
+        if (count < 0) {
+            throw broken();
+        }
+        return Arrays.copyOf(buffer, count);
+    }
+
+    private <T> T call(Executor thread, Callable<T> io) throws IOException {
+        FutureTask<T> call = new FutureTask<>(io);
+        calls.add(call);
+        try {
+            thread.execute(call);
+            return call.get();
+        } catch (ExecutionException | CancellationException | RejectedExecutionException ended) {
+            log.debug("The stream of {} has ended: {}", address, NetworkErrors.describe(ended));
+            throw broken();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the wait for " + address + " was interrupted");
+        } finally {
+            calls.remove(call);
+        }
+    }
+
+    ConnectionException broken() {
+        return new ConnectionException(
+                ConnectionFailure.Kind.NO_RESPONSE,
+                "the " + kind.title() + " link broke; the device may be out of range");
+    }
+
+    long sentBytes() {
+        return sentBytes.get();
+    }
+
+    /** A radio cannot end one direction alone. */
+    @Override
+    public void finish() {}
+
+    @Override
+    public void close() {
+        if (isClosed.compareAndSet(false, true)) {
+            reader.shutdown();
+            writer.shutdown();
+            calls.forEach(call -> call.cancel(true));
+            discard(stream);
+        }
+    }
+
+    /** Closes a stream without waiting for its driver. */
+    static void discard(DittoByteStream stream) {
+        Threads.daemon("ibid-radio-close", () -> {
+                    NetworkErrors.closeOrWarn(stream.input());
+                    NetworkErrors.closeOrWarn(stream.output());
+                })
+                .start();
+    }
+
+    @Override
+    public boolean isClosed() {
+        return isClosed.get();
+    }
+
+    @Override
+    public String remoteAddress() {
+        return address;
+    }
+
+    @Override
+    public String transport() {
+        return kind.transport();
+    }
+
+    @Override
+    public LinkProfile profile() {
+        return kind.profile();
+    }
+}

@@ -1,0 +1,186 @@
+package io.ibid.peer.radio;
+
+import io.ibid.core.env.Logs;
+import io.ibid.peer.discovery.Membership;
+import io.ibid.peer.platform.Threads;
+import io.ibid.peer.radio.RadioStatus.State;
+import io.ibid.transports.DittoRadio;
+import io.ibid.transports.DittoRadio.Problem;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.event.Level;
+
+/**
+ * One kind of radio as a transport of one database. Whatever changes, {@link #reconcile} compares what should run with what does. Nothing is
+ * polled, and without a driver there is no thread. Any thread but the loop's.
+ */
+public final class RadioTransport {
+    private static final Logger log = Logs.of(RadioTransport.class);
+
+    private static final long CLOSE_WAIT_MS = 1_000;
+
+    /** A change reopens the radio, and its links resume. */
+    private record Plan(DittoRadio.Driver driver, DittoRadio.Settings settings, Membership membership) {}
+
+    private sealed interface Phase {}
+
+    private record Inactive(State reason) implements Phase {}
+
+    private record Open(Plan plan, OpenRadio radio) implements Phase {}
+
+    private record Condition(State state, List<Problem> problems) {}
+
+    private final RadioKind kind;
+    private final RadioContext context;
+    private final Supplier<Membership> membership;
+    private final AtomicBoolean isWakingUp = new AtomicBoolean();
+
+    private volatile Phase phase = new Inactive(State.STOPPED);
+    private volatile RadioMode mode = RadioMode.OFF;
+    private volatile DittoRadio.@Nullable Driver ownDriver;
+    /** Null unless sync is active and the radio is enabled. */
+    private volatile DittoRadio.@Nullable Driver driver;
+
+    private DittoRadio.Settings settings = DittoRadio.Settings.DEFAULT;
+    private boolean isStarted;
+    private CountDownLatch adapterFreed = new CountDownLatch(0);
+    private Condition reported = new Condition(State.STOPPED, List.of());
+    private Consumer<RadioStatus> listener = status -> {};
+
+    public RadioTransport(RadioKind kind, RadioContext context, Supplier<Membership> membership) {
+        this.kind = kind;
+        this.context = context;
+        this.membership = membership;
+    }
+
+    /** Null returns to the platform's driver. */
+    public synchronized void setDriver(DittoRadio.@Nullable Driver own) {
+        ownDriver = own;
+        driver = null;
+        chooseDriver();
+    }
+
+    public synchronized void configure(RadioMode newMode, DittoRadio.Settings newSettings) {
+        mode = newMode;
+        settings = newSettings;
+        chooseDriver();
+    }
+
+    /** The listener hears of each change of the state or the problems, and must not block. */
+    public synchronized void whenConditionChanges(Consumer<RadioStatus> newListener) {
+        listener = newListener;
+    }
+
+    public synchronized void start() {
+        isStarted = true;
+        chooseDriver();
+    }
+
+    /** Gives the driver a moment to close the radio, because the process may end next. */
+    public synchronized void stop() {
+        isStarted = false;
+        chooseDriver();
+        try {
+            if (!adapterFreed.await(CLOSE_WAIT_MS, TimeUnit.MILLISECONDS)) {
+                log.debug("The {} driver is still closing its radio", kind.title());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void chooseDriver() {
+        if (!isStarted || mode == RadioMode.OFF) {
+            driver = null;
+        } else if (driver == null) {
+            driver = ownDriver == null ? PlatformDrivers.find(kind) : ownDriver;
+        }
+        reconcile();
+    }
+
+    /** Asks for {@link #reconcile} soon. Takes no lock, so any thread may call it. */
+    public void wakeUp() {
+        if (driver != null && isWakingUp.compareAndSet(false, true)) {
+            Threads.daemon("ibid-radio-reconcile", this::reconcile).start();
+        }
+    }
+
+    public synchronized void reconcile() {
+        isWakingUp.set(false);
+        DittoRadio.Driver chosen = driver;
+        if (!isStarted) {
+            enter(new Inactive(State.STOPPED));
+        } else if (chosen == null) {
+            enter(new Inactive(mode == RadioMode.OFF ? State.DISABLED : State.NO_DRIVER));
+        } else {
+            activate(new Plan(chosen, settings, membership.get()));
+        }
+        if (phase instanceof Open open) {
+            open.radio().setBackground(context.database().parameters().current().isInBackground());
+        }
+        report();
+    }
+
+    private void activate(Plan plan) {
+        if (!context.transport().canAuthenticate()
+                || plan.membership().secrets().isEmpty()) {
+            enter(new Inactive(State.NO_CREDENTIAL));
+        } else if (!(phase instanceof Open open && open.plan().equals(plan))) {
+            context.database().sync().deliveries().expectRemotePeer();
+            OpenRadio radio = new OpenRadio(
+                    kind,
+                    context,
+                    events -> plan.driver().open(events, plan.settings()),
+                    plan.membership(),
+                    this::wakeUp);
+            enter(new Open(plan, radio));
+            radio.start(adapterFreed);
+        }
+    }
+
+    private void enter(Phase next) {
+        if (phase instanceof Open open) {
+            adapterFreed = open.radio().close();
+        }
+        phase = next;
+    }
+
+    private void report() {
+        RadioStatus status = status();
+        Condition before = reported;
+        reported = new Condition(status.state(), status.problems());
+        if (reported.equals(before)) {
+            return;
+        }
+        Level level = status.isRequested() || status.state() == State.ON ? Level.WARN : Level.DEBUG;
+        for (Problem problem : status.problems()) {
+            if (!before.problems().contains(problem)) {
+                log.atLevel(level).log("{}: {} {}", kind.title(), problem.cause(), problem.remedy());
+            }
+        }
+        if (status.state() == State.NO_DRIVER && status.isRequested()) {
+            log.warn(
+                    "{} has no driver: it needs Android, or Linux with ibid-bluez and an {} other than none",
+                    kind.title(),
+                    AdapterChoice.VARIABLE);
+        } else if (status.state() == State.ON && before.state() != State.ON) {
+            log.info("Discovering peers by {}", kind.title());
+        }
+        listener.accept(status);
+    }
+
+    /** Any thread; does not block. */
+    public RadioStatus status() {
+        boolean isRequested = mode == RadioMode.REQUESTED || (mode != RadioMode.OFF && ownDriver != null);
+        return switch (phase) {
+            case Inactive(State reason) -> RadioStatus.inactive(kind, reason, isRequested);
+            case Open open -> open.radio().status(isRequested);
+        };
+    }
+}

@@ -1,0 +1,36 @@
+package io.ibid.peer.threshold;
+
+import io.ibid.core.sync.reconcile.Range;
+import io.ibid.core.threshold.Threshold;
+
+/** Thresholds of the transports over radios. */
+public enum RadioThreshold implements Threshold {
+    /** Time for a driver to connect; then its dial is interrupted. */
+    RADIO_DIAL_MS(Range.limit(30_000)),
+    /** Time for any other call of a driver; then it is interrupted, and reported as a problem. */
+    RADIO_CALL_MS(Range.limit(20_000)),
+    /** The longest delay before a radio whose driver has failed is opened again. */
+    RADIO_REOPEN_MS(Range.limit(60_000)),
+    /** The longest time for which a peer with several credentials advertises one of them. */
+    RADIO_ALTERNATION_MS(Range.limit(20_000)),
+    /** Accepted streams that have not answered the challenge. A further one displaces the oldest, because an adapter has few links. */
+    RADIO_UNPROVEN_STREAMS(Range.limit(2)),
+    /** Addresses whose advertisements wait for the loop; further ones are heard again later. */
+    RADIO_QUEUED_SIGHTINGS(Range.limit(256)),
+    /** Addresses of strangers that are counted. */
+    RADIO_STRANGERS(Range.limit(64)),
+    /** Time after its last advertisement for which a stranger is counted. */
+    RADIO_STRANGER_MS(Range.limit(30_000));
+
+    @SuppressWarnings("ImmutableEnumChecker") // a record of three longs
+    private final Range range;
+
+    RadioThreshold(Range range) {
+        this.range = range;
+    }
+
+    @Override
+    public Range range() {
+        return range;
+    }
+}
