@@ -455,6 +455,9 @@ public final class Session implements Link.Handler, SessionContext {
         if (!(passed instanceof Message.Ping)) {
             noteTraffic(true);
         }
+        if (passed instanceof Message.Hello) {
+            return; // the introduction and the link's terms follow in the same frame
+        }
         if (SyncThreshold.FRAME_FLUSH_BYTES.isReachedBy(out.size())
                 || out.size() >= profile().frameBytes()) {
             flush();
