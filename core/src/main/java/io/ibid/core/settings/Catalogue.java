@@ -131,6 +131,8 @@ public final class Catalogue {
             added("tcp_server_bind_mdns_server_port", new Whole(0, 65_535), Value.of(0), AT_ONCE);
     public static final Parameter<List<ListedPeer>> TRANSPORTS_DISCOVERED_PEERS =
             added("transports_discovered_peers", ListedPeer.Entries.ONLY, Value.Array.EMPTY, AT_ONCE);
+    public static final Parameter<Boolean> TRANSPORTS_STRICT_PRIVACY =
+            flag("transports_strict_privacy", false, AT_ONCE);
     public static final Parameter<Boolean> PRESENCE_USE_MULTIHOP = flag("presence_use_multihop", true, AT_ONCE);
 
     // ---- logs and support bundles

@@ -1,5 +1,6 @@
 package io.ibid.peer.discovery;
 
+import static io.ibid.peer.transport.tls.DiscoverySecrets.hmac;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.ibid.core.platform.Hex;
@@ -10,11 +11,11 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import javax.crypto.AEADBadTagException;
 import javax.crypto.Cipher;
-import javax.crypto.Mac;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -39,7 +40,8 @@ final class AnnouncementCipher {
     /** What a service turns out to be. */
     sealed interface Reading {}
 
-    record Readable(Announcement announcement) implements Reading {}
+    /** @param legacySecret the public key of a CA, if the neighbour can read announcements under no other secret */
+    record Readable(Announcement announcement, @Nullable SecretKey legacySecret) implements Reading {}
 
     enum Unreadable implements Reading {
         OTHER_DATABASE,
@@ -48,18 +50,24 @@ final class AnnouncementCipher {
 
     private final String databaseId;
     private final Map<String, SecretKey> secrets;
+    private final List<SecretKey> recognized;
 
     AnnouncementCipher(Membership membership) {
         this.databaseId = membership.databaseId();
         this.secrets = membership.secrets();
+        this.recognized = membership.recognizedSecrets();
     }
 
-    Discovery.Service seal(Announcement announcement) {
+    /** @param legacySecret see {@link Readable}; null unless such a neighbour is present */
+    Discovery.Service seal(Announcement announcement, @Nullable SecretKey legacySecret) {
         byte[] random = new byte[NAME_BYTES];
         RANDOM.nextBytes(random);
         String name = Hex.format(random);
         Map<String, String> attributes = new TreeMap<>();
         secrets.forEach((attribute, secret) -> attributes.put(attribute, seal(secret, name, announcement.encode())));
+        if (legacySecret != null) {
+            attributes.put(Membership.LEGACY_LOGIN, seal(legacySecret, name, announcement.encode()));
+        }
         return new Discovery.Service(name, announcement.port(), attributes);
     }
 
@@ -91,12 +99,14 @@ final class AnnouncementCipher {
 
     private Reading open(String name, String attribute) {
         Reading reading = Unreadable.OTHER_CREDENTIAL;
-        for (SecretKey secret : secrets.values()) {
+        for (SecretKey secret : recognized) {
             try {
                 byte[] ciphertext = verified(secret, name, attribute);
                 if (ciphertext != null) {
-                    return new Readable(Announcement.decode(
-                            cipher(Cipher.DECRYPT_MODE, secret, name).doFinal(ciphertext)));
+                    return new Readable(
+                            Announcement.decode(
+                                    cipher(Cipher.DECRYPT_MODE, secret, name).doFinal(ciphertext)),
+                            secrets.containsValue(secret) ? null : secret);
                 }
             } catch (AEADBadTagException | IOException notForThisDatabase) {
                 reading = Unreadable.OTHER_DATABASE;
@@ -108,8 +118,7 @@ final class AnnouncementCipher {
     }
 
     /** The ciphertext of an attribute, or null unless the attribute was made with this secret. */
-    private static byte @Nullable [] verified(SecretKey secret, String name, String attribute)
-            throws GeneralSecurityException {
+    private static byte @Nullable [] verified(SecretKey secret, String name, String attribute) {
         byte[] sealed;
         try {
             sealed = Base64.getUrlDecoder().decode(attribute);
@@ -132,19 +141,11 @@ final class AnnouncementCipher {
         return cipher;
     }
 
-    private static byte[] mac(SecretKey secret, String name, byte[] ciphertext) throws GeneralSecurityException {
+    private static byte[] mac(SecretKey secret, String name, byte[] ciphertext) {
         return Arrays.copyOf(hmac(secret, "ibid announcement mac " + name, ciphertext), MAC_BYTES);
     }
 
-    private static byte[] hmac(SecretKey secret, String label, byte[] data) throws GeneralSecurityException {
-        Mac mac = Mac.getInstance(Membership.ALGORITHM);
-        mac.init(secret);
-        mac.update(label.getBytes(UTF_8));
-        mac.update((byte) 0);
-        return mac.doFinal(data);
-    }
-
     private static IllegalStateException unsupported(GeneralSecurityException cause) {
-        return new IllegalStateException("this Java runtime lacks AES-GCM or HMAC-SHA256", cause);
+        return new IllegalStateException("this Java runtime lacks AES-GCM", cause);
     }
 }

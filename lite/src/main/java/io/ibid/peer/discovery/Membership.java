@@ -1,48 +1,87 @@
 package io.ibid.peer.discovery;
 
 import io.ibid.core.env.PeerKey;
+import io.ibid.peer.transport.tls.DiscoverySecrets;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.SharedKey;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.crypto.SecretKey;
-import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Which mesh a peer belongs to. Two peers are neighbours if they have the database id, the sync group and one secret in common.
  *
  * @param secrets by the name of the TXT attribute that each one encrypts
+ * @param legacySecrets the public keys of the CAs, by which a neighbour announces a login that release 0.2.0 has issued or stored. Strangers may
+ *     know them. Empty if this peer's own login is such a one, or if it ignores those neighbours
  */
-public record Membership(PeerKey self, String databaseId, long syncGroup, Map<String, SecretKey> secrets) {
+public record Membership(
+        PeerKey self,
+        String databaseId,
+        long syncGroup,
+        Map<String, SecretKey> secrets,
+        List<SecretKey> legacySecrets) {
     static final String ALGORITHM = "HmacSHA256";
 
     private static final String SHARED_KEY = "key";
-    private static final String LOGIN = "login";
+    private static final String LOGIN = "member";
+    static final String LEGACY_LOGIN = "login";
     /** The new CA of a login from the overlap of a rotation. */
     private static final String NEXT = "next";
 
-    static final List<String> ATTRIBUTES = List.of(SHARED_KEY, LOGIN, NEXT);
+    static final List<String> ATTRIBUTES = List.of(SHARED_KEY, LOGIN, NEXT, LEGACY_LOGIN);
 
-    /** The peers that log in at one server have the public key of its CA for their database in common. */
+    public Membership(PeerKey self, String databaseId, long syncGroup, Map<String, SecretKey> secrets) {
+        this(self, databaseId, syncGroup, secrets, List.of());
+    }
+
     public static Membership of(
             PeerKey self,
             String databaseId,
             long syncGroup,
             @Nullable SharedKey sharedKey,
             @Nullable PeerCredential login) {
+        return of(self, databaseId, syncGroup, sharedKey, login, false);
+    }
+
+    /** @param isStrict the setting {@code transports_strict_privacy} */
+    public static Membership of(
+            PeerKey self,
+            String databaseId,
+            long syncGroup,
+            @Nullable SharedKey sharedKey,
+            @Nullable PeerCredential login,
+            boolean isStrict) {
         Map<String, SecretKey> secrets = new HashMap<>();
+        List<SecretKey> legacySecrets = List.of();
         if (sharedKey != null) {
-            secrets.put(SHARED_KEY, new SecretKeySpec(sharedKey.discoverySecret(), ALGORITHM));
+            secrets.put(SHARED_KEY, DiscoverySecrets.of(sharedKey.discoverySecret()));
         }
         if (login != null) {
-            secrets.put(LOGIN, new SecretKeySpec(login.authorityKey().bytes(), ALGORITHM));
+            boolean isLegacy = login.discoverySecret() == null;
+            secrets.put(
+                    isLegacy ? LEGACY_LOGIN : LOGIN, login.discoverySecrets().getFirst());
             if (login.successor() != null) {
-                secrets.put(
-                        NEXT, new SecretKeySpec(login.successor().authorityKey().bytes(), ALGORITHM));
+                secrets.put(NEXT, login.discoverySecrets().getLast());
             }
+            legacySecrets = isLegacy || isStrict ? List.of() : login.legacySecrets();
         }
-        return new Membership(self, databaseId, syncGroup, Map.copyOf(secrets));
+        return new Membership(self, databaseId, syncGroup, Map.copyOf(secrets), legacySecrets);
+    }
+
+    /** The secrets under which a radio advertises, in a stable order. */
+    public List<SecretKey> radioSecrets() {
+        return ATTRIBUTES.stream()
+                .filter(secrets::containsKey)
+                .map(secrets::get)
+                .toList();
+    }
+
+    /** The secrets under which this peer recognizes a neighbour. */
+    public List<SecretKey> recognizedSecrets() {
+        return Stream.concat(radioSecrets().stream(), legacySecrets.stream()).toList();
     }
 }

@@ -15,10 +15,14 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.crypto.SecretKey;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes this peer's announcements, and sorts those of others into neighbours and foreigners. Each kind has its own bounded table, so
@@ -27,7 +31,10 @@ import java.util.stream.Collectors;
 public final class NeighbourTable implements Discovery.Client {
     private record Key(String network, String name) {}
 
-    private record Sighting(String network, Announcement announcement) {}
+    private record Sighting(
+            String network,
+            Announcement announcement,
+            @Nullable SecretKey legacySecret) {}
 
     private final Membership membership;
     private final int port;
@@ -36,9 +43,12 @@ public final class NeighbourTable implements Discovery.Client {
     private final Runnable onChange;
     private final AtomicBoolean hasNetworkChanged = new AtomicBoolean();
     private final ExpiringMap<Key, Sighting> neighbours = new ExpiringMap<>(NEIGHBOUR_ANNOUNCEMENTS);
-    private final ExpiringMap<String, Announcement> otherSyncGroups = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
+    private final ExpiringMap<String, Sighting> otherSyncGroups = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
     private final ExpiringMap<String, Unreadable> otherDatabases = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
     private final ExpiringMap<String, Unreadable> otherCredentials = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
+
+    /** The public key of a CA under which this peer announces itself too; null while no neighbour needs that. */
+    private volatile @Nullable SecretKey announcedLegacySecret;
 
     /**
      * @param port the TCP port to announce
@@ -56,7 +66,25 @@ public final class NeighbourTable implements Discovery.Client {
     public Discovery.Service describe(List<InetAddress> addresses) {
         hasNetworkChanged.set(true);
         List<InetAddress> announced = addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size()));
-        return cipher.seal(new Announcement(membership.self(), membership.syncGroup(), port, announced));
+        return cipher.seal(
+                new Announcement(membership.self(), membership.syncGroup(), port, announced), announcedLegacySecret);
+    }
+
+    /**
+     * Strangers may know the public key of a CA, so this peer uses it only while it hears a peer that has no other secret.
+     *
+     * @return whether the announcements must be made anew
+     */
+    public synchronized boolean followLegacyNeighbours() {
+        long nowMs = monotonicMs.getAsLong();
+        SecretKey before = announcedLegacySecret;
+        announcedLegacySecret = membership.legacySecrets().stream()
+                .filter(secret -> Stream.concat(
+                                neighbours.values(nowMs).stream(), otherSyncGroups.values(nowMs).stream())
+                        .anyMatch(sighting -> secret.equals(sighting.legacySecret())))
+                .findFirst()
+                .orElse(null);
+        return !Objects.equals(before, announcedLegacySecret);
     }
 
     /** Returns whether an interface has come up or changed, or the device has woken, since the last call. */
@@ -78,14 +106,15 @@ public final class NeighbourTable implements Discovery.Client {
             case Unreadable reason ->
                 (reason == Unreadable.OTHER_DATABASE ? otherDatabases : otherCredentials)
                         .update(key.name(), reason, nowMs, ttlMs);
-            case Readable(Announcement announcement) -> {
+            case Readable(Announcement announcement, var legacySecret) -> {
                 if (announcement.peer().equals(membership.self())) {
                     return false;
                 }
+                Sighting sighting = new Sighting(key.network(), announcement, legacySecret);
                 if (announcement.syncGroup() == membership.syncGroup()) {
-                    return neighbours.update(key, new Sighting(key.network(), announcement), nowMs, ttlMs);
+                    return neighbours.update(key, sighting, nowMs, ttlMs);
                 }
-                otherSyncGroups.update(key.name(), announcement, nowMs, ttlMs);
+                otherSyncGroups.update(key.name(), sighting, nowMs, ttlMs);
             }
         }
         return false;
@@ -108,7 +137,7 @@ public final class NeighbourTable implements Discovery.Client {
     /** The peers of this database that announce another sync group. */
     public synchronized Set<PeerKey> peersInOtherSyncGroups() {
         return otherSyncGroups.values(monotonicMs.getAsLong()).stream()
-                .map(Announcement::peer)
+                .map(sighting -> sighting.announcement().peer())
                 .collect(Collectors.toSet());
     }
 
@@ -117,7 +146,7 @@ public final class NeighbourTable implements Discovery.Client {
         return new LanStatus.Census(
                 neighbours().size(),
                 otherSyncGroups.values(nowMs).stream()
-                        .map(Announcement::syncGroup)
+                        .map(sighting -> sighting.announcement().syncGroup())
                         .distinct()
                         .sorted()
                         .toList(),

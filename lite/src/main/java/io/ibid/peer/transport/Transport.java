@@ -49,6 +49,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -66,6 +67,7 @@ public final class Transport implements Links, AutoCloseable {
     private final WebClient web = new WebClient();
     private final CustomTransports custom = new CustomTransports();
     private final Logins logins;
+    private final Tls tls;
     private final PeerAuthenticator authenticator;
     private final TunnelTls tunnelTls;
     private final OpenLinks links;
@@ -110,7 +112,8 @@ public final class Transport implements Links, AutoCloseable {
         Rejections rejections = new Rejections();
         this.peerKey = peerKey;
         this.logins = new Logins(new LoginClient(web, databaseId, device, peerKey), this::onIdentityChanged);
-        this.authenticator = new PeerAuthenticator(new Tls(device, peerKey, shared), logins);
+        this.tls = new Tls(device, shared);
+        this.authenticator = new PeerAuthenticator(tls, logins);
         this.tunnelTls = new TunnelTls(device, peerKey, shared, authenticator::identity);
         this.links = new OpenLinks(loop, soon, rejections, () -> credentialListener.run());
         this.incoming = new IncomingConnections(authenticator, links, rejections);
@@ -119,6 +122,15 @@ public final class Transport implements Links, AutoCloseable {
     /** Sets the CAs that the certificates of {@code https} and {@code wss} servers must come from. Call it before the first login. */
     public void trustServers(TrustedCertificates trust) {
         web.trust(trust);
+    }
+
+    /** Tells where to read the setting {@code transports_strict_privacy}, from any thread. */
+    public void followPrivacySetting(BooleanSupplier isStrict) {
+        tls.followPrivacySetting(isStrict);
+    }
+
+    public boolean isPrivacyStrict() {
+        return tls.isPrivacyStrict();
     }
 
     /** Sets the number that later logins and WebSockets send to load balancers in a header; 0 for none. */

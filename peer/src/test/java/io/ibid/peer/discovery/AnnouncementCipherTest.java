@@ -18,7 +18,7 @@ class AnnouncementCipherTest {
     private static boolean finds(Authorities listener, Authorities announcer) {
         PeerKey device = announcer.current().publicKey();
         Discovery.Service service = cipher(announcer, device)
-                .seal(new Announcement(device, 0, 4040, List.of(InetAddress.getLoopbackAddress())));
+                .seal(new Announcement(device, 0, 4040, List.of(InetAddress.getLoopbackAddress())), null);
         return cipher(listener, device).open(service.name(), service.attributes())
                 instanceof AnnouncementCipher.Readable;
     }

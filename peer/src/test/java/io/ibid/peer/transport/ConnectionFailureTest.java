@@ -142,12 +142,14 @@ class ConnectionFailureTest {
 
     @Test
     @Tag("slow")
-    void a_wrong_or_missing_shared_key_and_an_untrusted_certificate_are_named() throws Exception {
+    void a_wrong_or_missing_shared_key_and_a_url_of_a_peer_port_are_named() throws Exception {
         String secured = listener("shop", newKey());
         assertReportedOnce(dial(secured, newKey()), "wrong shared key");
         assertReportedOnce(dial(secured, null), "this peer has no shared key");
-        assertReportedOnce(dial("https://" + secured, null), "the server's certificate is not trusted");
-        assertThat(warnings("rejected a connection")).hasSize(1);
+        assertReportedOnce(dial("https://" + secured, null), "connect to it by HOST:PORT");
+        assertThat(warnings("rejected a connection"))
+                .as("one for the key, one for no TLS")
+                .hasSize(2);
         assertReportedOnce(dial(listener("shop", null), newKey()), "both peers need the same shared key");
         assertThat(warnings("the remote peer uses TLS")).hasSize(1);
     }
@@ -167,7 +169,7 @@ class ConnectionFailureTest {
         }
     }
 
-    /** The relay passes on the dialer's first bytes and the listener's certificate, and then closes, as a peer that has given up does. */
+    /** The relay passes on the dialer's first bytes, the challenge and the listener's certificate, and then closes, as a peer that has given up does. */
     @Test
     @Tag("slow")
     void an_abandoned_handshake_blames_no_key_on_either_side() throws Exception {
@@ -194,6 +196,8 @@ class ConnectionFailureTest {
         try (Socket dialer = relay.accept();
                 Socket listener = new Socket(InetAddress.getLoopbackAddress(), target.port())) {
             byte[] buffer = new byte[16 << 10];
+            listener.getOutputStream().write(buffer, 0, dialer.getInputStream().read(buffer));
+            dialer.getOutputStream().write(buffer, 0, listener.getInputStream().read(buffer));
             listener.getOutputStream().write(buffer, 0, dialer.getInputStream().read(buffer));
             dialer.getOutputStream().write(listener.getInputStream().readNBytes(700));
         }

@@ -198,7 +198,13 @@ final class Lan {
 
     /** Takes no lock. The radios use it too. */
     Membership membership() {
-        return Membership.of(setup.self(), setup.databaseId(), syncGroup, setup.sharedKey(), transport.credential());
+        return Membership.of(
+                setup.self(),
+                setup.databaseId(),
+                syncGroup,
+                setup.sharedKey(),
+                transport.credential(),
+                transport.isPrivacyStrict());
     }
 
     private void startReconciler() {
@@ -310,6 +316,9 @@ final class Lan {
             return;
         }
         NeighbourTable table = discovering.table();
+        if (table.followLegacyNeighbours()) {
+            discovering.discovery().restart();
+        }
         if (table.takeNetworkChange()) { // the chooser resets the backoff of a candidate that returns
             List.of(HEARD, REMEMBERED).forEach(source -> publish(source, List.of()));
         }

@@ -120,6 +120,7 @@ public final class SyncControl {
                 .findFirst()
                 .orElseThrow();
         transport.logins().keepRevocationsIn(new DatabaseRevocations(database.revocations(), loop));
+        transport.followPrivacySetting(() -> database.parameters().current().get(Catalogue.TRANSPORTS_STRICT_PRIVACY));
         transport.whenCredentialChanges(this::publishCredential);
         transport.whenHandshakeFails((address, failure) -> database.sync().reportRejection(address, null, failure));
     }

@@ -9,6 +9,8 @@ import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.stream.PipeSocket;
 import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.stream.StreamLine;
+import io.ibid.peer.transport.tls.Carrier;
 import io.ibid.peer.transport.tls.Identity;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.Proof;
@@ -108,8 +110,10 @@ public final class PeerAuthenticator {
                 SocketWire.Path path = new SocketWire.Path(address, "tcp", LinkProfile.LAN, isConfigured);
                 return new SocketWire(socket, path);
             }
-            return secure(
-                    socket, isDialler, identity, new SocketWire.Path(address, "tls", LinkProfile.LAN, isConfigured));
+            return new SocketWire(
+                    socket,
+                    tls.secure(socket, isDialler, identity),
+                    new SocketWire.Path(address, "tls", LinkProfile.LAN, isConfigured));
         } catch (IOException | RuntimeException failed) {
             NetworkErrors.closeOrWarn(socket);
             throw failed;
@@ -118,19 +122,34 @@ public final class PeerAuthenticator {
 
     /** Runs the TLS handshake inside the pipe, whose other end may be anywhere. Closes the pipe when it fails. */
     public SocketWire authenticate(MessagePipe pipe, boolean isDialler) throws IOException {
+        Carrier.Kind kind = pipe instanceof StreamLine.Connection ? Carrier.Kind.STREAM : Carrier.Kind.NETWORK;
+        String host = pipe.remoteAddress().replaceFirst(":\\d+$", "");
+        return authenticate(pipe, isDialler, new Carrier(kind, pipe.profile(), host));
+    }
+
+    /**
+     * Runs the challenge and a short TLS handshake on a radio's stream. Closes the pipe when it fails.
+     *
+     * @param neighbour a name that outlasts the neighbour's addresses, under which its session is kept for resumption
+     */
+    public SocketWire dialRadio(MessagePipe pipe, String neighbour) throws IOException {
+        return authenticate(pipe, true, new Carrier(Carrier.Kind.RADIO, pipe.profile(), neighbour));
+    }
+
+    /** The other side of {@link #dialRadio}. */
+    public SocketWire acceptRadio(MessagePipe pipe) throws IOException {
+        return authenticate(pipe, false, new Carrier(Carrier.Kind.RADIO, pipe.profile(), pipe.remoteAddress()));
+    }
+
+    private SocketWire authenticate(MessagePipe pipe, boolean isDialler, Carrier carrier) throws IOException {
         Socket socket = new PipeSocket(pipe, null);
         try {
             SocketWire.Path path = new SocketWire.Path(pipe.remoteAddress(), pipe.transport(), pipe.profile(), false);
-            return secure(socket, isDialler, awaitIdentity(false), path);
+            return new SocketWire(socket, tls.secure(socket, isDialler, awaitIdentity(false), carrier), path);
         } catch (IOException | RuntimeException failed) {
             NetworkErrors.closeOrWarn(socket);
             throw failed;
         }
-    }
-
-    private SocketWire secure(Socket socket, boolean isDialler, Identity identity, SocketWire.Path path)
-            throws IOException {
-        return new SocketWire(socket, tls.secure(socket, isDialler, identity), path);
     }
 
     public OpenLinks.Validity validityOf(SocketWire wire) {

@@ -114,13 +114,25 @@ final class WireLink implements Link {
             cut("the send queue exceeds " + LINK_SEND_QUEUE_BYTES.value() + " bytes: the remote peer is not reading");
             return;
         }
-        enqueue(new Outgoing(frame, compressible));
+        Outgoing next = new Outgoing(frame, compressible);
+        if (profile() == LinkProfile.BLUETOOTH_LE) {
+            // The writer starts after this task of the loop, whose frames then share a TLS record: each costs up to 38
+            // bytes.
+            queue.add(next);
+            onLoop(this::startWriter);
+        } else {
+            enqueue(next);
+        }
     }
 
     /** An idle link has no writing thread, whose stack would take more than all that the link keeps. */
     private void enqueue(Outgoing next) {
         queue.add(next);
-        if (writing.compareAndSet(false, true)) {
+        startWriter();
+    }
+
+    private void startWriter() {
+        if (!queue.isEmpty() && writing.compareAndSet(false, true)) {
             Platform.current().startIo("ibid-write", this::write);
         }
     }
@@ -357,8 +369,9 @@ final class WireLink implements Link {
         }
     }
 
-    private static boolean await(CountDownLatch latch, Threshold timeoutMs) throws InterruptedException {
-        return !timeoutMs.observe(!latch.await(timeoutMs.value(), TimeUnit.MILLISECONDS));
+    private boolean await(CountDownLatch latch, Threshold timeoutMs) throws InterruptedException {
+        return !timeoutMs.observe(
+                !latch.await(timeoutMs.value() * profile().keepalivePercent() / 100, TimeUnit.MILLISECONDS));
     }
 
     private void end(String why) {

@@ -58,12 +58,18 @@ public final class InflowMeter {
      * @return whether the handshake has ended in time, with or without success
      */
     public boolean awaitInTime(CompletableFuture<?> handshake, Threshold limitMs) throws InterruptedException {
+        return awaitInTime(handshake, limitMs, 100);
+    }
+
+    /** @param percent of the limit, for a kind of link that may stall for longer */
+    public boolean awaitInTime(CompletableFuture<?> handshake, Threshold limitMs, int percent)
+            throws InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         var unused = handshake.whenComplete((result, failure) -> ended.countDown());
-        long leftMs = limitMs.startTimer();
+        long leftMs = limitMs.startTimer() * percent / 100;
         while (!ended.await(leftMs, MILLISECONDS)) {
             long extensionMs = HANDSHAKE_EXTENSION_MS.cap(Inflow.transferMs(bytes));
-            leftMs = limitMs.value() - Math.max(msSince(lastByteNs), msSince(startNs) - extensionMs);
+            leftMs = limitMs.value() * percent / 100 - Math.max(msSince(lastByteNs), msSince(startNs) - extensionMs);
             if (leftMs <= 0) {
                 limitMs.expired();
                 return false;

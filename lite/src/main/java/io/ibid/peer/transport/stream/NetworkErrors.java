@@ -78,6 +78,11 @@ public final class NetworkErrors {
         }
         String cause = Objects.requireNonNullElse(message, failure.getClass().getSimpleName());
         if (find(failure, SSLException.class) != null) {
+            if (lowerCase.contains("access_denied")) {
+                return new ConnectionFailure(
+                        Kind.NOT_A_PEER,
+                        "the remote side denied the TLS handshake; if this is a peer port, connect to it by HOST:PORT and not by a URL");
+            }
             // The JDK has several strings for a close during the handshake, and may wrap the end of the stream.
             return lowerCase.startsWith("remote host ") || find(failure, EOFException.class) != null
                     ? new ConnectionFailure(Kind.ABANDONED, CLOSED_DURING_TLS)

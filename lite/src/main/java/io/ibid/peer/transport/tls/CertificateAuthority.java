@@ -29,6 +29,7 @@ import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -219,7 +220,7 @@ public final class CertificateAuthority {
                 builder.extension(
                         PeerCredential.SUCCESSOR_OID, successor.certificate().getEncoded());
             }
-            return new PeerCredential(builder.sign(privateKey), grant, certificate, successor);
+            return new PeerCredential(builder.sign(privateKey), grant, certificate, successor, discoverySecret());
         } catch (GeneralSecurityException e) {
             throw failed("issue a certificate for " + peer, e);
         }
@@ -248,6 +249,12 @@ public final class CertificateAuthority {
         return new CertificateBuilder(name(), subject, key, from, until)
                 .authorityKey(certificate.getPublicKey())
                 .asEndEntity(purpose);
+    }
+
+    /** It is derived from the private key, so it is replicated, restored and retired with this authority, and needs no storage. */
+    private SecretKey discoverySecret() {
+        SecretKey key = DiscoverySecrets.of(((ECPrivateKey) privateKey).getS().toByteArray());
+        return DiscoverySecrets.of(DiscoverySecrets.hmac(key, "ibid discovery secret", new byte[0]));
     }
 
     private byte[] name() {

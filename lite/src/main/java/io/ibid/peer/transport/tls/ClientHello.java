@@ -5,29 +5,39 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the application protocols (ALPN) that the first message of TLS offers. They decide which certificate the accepting peer shows, and
  * Conscrypt asks for that certificate before it looks at them.
+ *
+ * @param isOnlyTls13 whether it offers no other version, as peers do and most other clients do not
  */
-final class ClientHello {
+record ClientHello(List<String> protocols, boolean isOnlyTls13) {
     /** With a post-quantum key share the message has about 2 KB. */
     private static final int BYTES_MAX = 32 << 10;
 
-    private static final int RECORD_HEADER_BYTES = 5;
+    static final int RECORD_HEADER_BYTES = 5;
     static final int HANDSHAKE_RECORD = 22;
     private static final int VERSION_AND_RANDOM_BYTES = 34;
     private static final int ALPN_EXTENSION = 16;
-
-    private ClientHello() {}
+    private static final int VERSIONS_EXTENSION = 43;
+    private static final byte[] ONLY_TLS_13 = {2, 3, 4};
+    private static final ClientHello MALFORMED = new ClientHello(List.of(), false);
 
     /**
      * @param received all bytes of the connection so far
      * @return null if the message is incomplete; an empty list if it offers nothing or is malformed, which TLS will report
      */
     static @Nullable List<String> offeredProtocols(byte[] received) {
+        ClientHello hello = parse(received);
+        return hello == null ? null : hello.protocols();
+    }
+
+    /** Null if the message is incomplete. */
+    static @Nullable ClientHello parse(byte[] received) {
         ByteBuffer records = ByteBuffer.wrap(received);
         ByteArrayOutputStream fragments = new ByteArrayOutputStream();
         boolean mayContinue = received.length <= BYTES_MAX;
@@ -43,13 +53,14 @@ final class ClientHello {
         }
         ByteBuffer message = ByteBuffer.wrap(fragments.toByteArray());
         if (message.remaining() >= Integer.BYTES && (message.getInt() & 0xffffff) <= message.remaining()) {
-            return protocolsIn(message);
+            return read(message);
         }
-        return mayContinue ? null : List.of();
+        return mayContinue ? null : MALFORMED;
     }
 
     /** RFC 8446, section 4.1.2, and RFC 7301. */
-    private static List<String> protocolsIn(ByteBuffer hello) {
+    private static ClientHello read(ByteBuffer hello) {
+        boolean isOnlyTls13 = false;
         List<String> protocols = new ArrayList<>();
         try {
             take(hello, VERSION_AND_RANDOM_BYTES);
@@ -59,15 +70,17 @@ final class ClientHello {
             for (ByteBuffer extensions = vector(hello, 2); extensions.hasRemaining(); ) {
                 int type = number(extensions, 2);
                 ByteBuffer extension = vector(extensions, 2);
-                if (type == ALPN_EXTENSION) {
+                if (type == VERSIONS_EXTENSION) {
+                    isOnlyTls13 = Arrays.equals(take(extension, extension.remaining()), ONLY_TLS_13);
+                } else if (type == ALPN_EXTENSION) {
                     for (ByteBuffer names = vector(extension, 2); names.hasRemaining(); ) {
                         protocols.add(new String(take(names, number(names, 1)), StandardCharsets.US_ASCII));
                     }
                 }
             }
-            return protocols;
+            return new ClientHello(protocols, isOnlyTls13);
         } catch (BufferUnderflowException malformed) {
-            return List.of();
+            return MALFORMED;
         }
     }
 

@@ -8,18 +8,20 @@ import java.net.SocketException;
 import java.net.SocketImpl;
 
 /**
- * What TLS sees of a connected socket: its output, and an input of our choice. It has no descriptor that a provider could read past that
+ * What TLS sees of a connected socket: streams of our choice. It has no descriptor that a provider could read past the
  * input, and TLS cannot close the socket through it.
  */
 @SuppressWarnings("UnsynchronizedOverridesSynchronized")
 final class LayeredSocket extends Socket {
     private final Socket plain;
     private final InputStream input;
+    private final OutputStream output;
 
-    LayeredSocket(Socket plain, InputStream input) throws SocketException {
+    LayeredSocket(Socket plain, InputStream input, OutputStream output) throws SocketException {
         super((SocketImpl) null);
         this.plain = plain;
         this.input = input;
+        this.output = output;
     }
 
     @Override
@@ -28,8 +30,14 @@ final class LayeredSocket extends Socket {
     }
 
     @Override
-    public OutputStream getOutputStream() throws IOException {
-        return plain.getOutputStream();
+    public OutputStream getOutputStream() {
+        return output;
+    }
+
+    /** Any port but 0, because sessions are cached by it. */
+    @Override
+    public int getPort() {
+        return 1;
     }
 
     @Override

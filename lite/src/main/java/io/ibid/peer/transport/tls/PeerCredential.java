@@ -14,6 +14,7 @@ import java.security.interfaces.ECPublicKey;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import javax.crypto.SecretKey;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,12 +26,17 @@ import org.jspecify.annotations.Nullable;
  * peer shows the same certificate to all, whichever of the two CAs they trust.
  *
  * @param successor the enclosed certificate with the new CA; null outside an overlap
+ * @param discoverySecret of the CA; null if release 0.2.0 has issued or stored the login
  */
 public record PeerCredential(
         X509Certificate certificate,
         Grant grant,
         X509Certificate authority,
-        @Nullable PeerCredential successor) {
+        @Nullable PeerCredential successor,
+        @Nullable SecretKey discoverySecret) {
+    static final String OTHER_AUTHORITY =
+            "the remote peer's certificate is from another CA; both peers must log in at the same server and database";
+
     /** The certificate extension with the hash of the grant. It is in the arc of UUIDs, which needs no registration. */
     static final String GRANT_HASH_OID = "2.25.180946327405512398174302951162733480917";
 
@@ -47,7 +53,7 @@ public record PeerCredential(
     private static final int CONTENT_OFFSET = 2;
 
     public PeerCredential(X509Certificate certificate, Grant grant, X509Certificate authority) {
-        this(certificate, grant, authority, null);
+        this(certificate, grant, authority, null, null);
     }
 
     /**
@@ -82,8 +88,7 @@ public record PeerCredential(
         if (enclosed != null && trustsIssuerOf(enclosed)) {
             return enclosed;
         }
-        throw new CertificateException(
-                "the remote peer's certificate is from another CA; both peers must log in at the same server and database");
+        throw new CertificateException(OTHER_AUTHORITY);
     }
 
     private boolean trustsIssuerOf(X509Certificate remote) {
@@ -140,8 +145,32 @@ public record PeerCredential(
         return successor == null ? List.of(authorityKey()) : List.of(successor.authorityKey(), authorityKey());
     }
 
-    /** Adds {@code certificate}, {@code caCertificates} and {@code grant} to the response to a login. */
+    /** One for each trusted CA, the oldest first. A login without them has only its {@link #legacySecrets}. */
+    public List<SecretKey> discoverySecrets() {
+        if (discoverySecret == null) {
+            return legacySecrets();
+        }
+        return successor == null
+                ? List.of(discoverySecret)
+                : List.of(discoverySecret, successor.discoverySecrets().getFirst());
+    }
+
+    /** What release 0.2.0 uses as a discovery secret: the public key of each trusted CA, the oldest first. */
+    public List<SecretKey> legacySecrets() {
+        return authorityKeys().reversed().stream()
+                .map(key -> DiscoverySecrets.of(key.bytes()))
+                .toList();
+    }
+
+    /** Adds {@code certificate}, {@code caCertificates}, {@code discoverySecrets} and {@code grant} to the response to a login. */
     public Value.Struct.Builder addTo(Value.Struct.Builder fields) {
+        if (discoverySecret != null) {
+            fields.put(
+                    "discoverySecrets",
+                    new Value.Array(discoverySecrets().stream()
+                            .<Value>map(secret -> Value.of(Base64.getEncoder().encodeToString(secret.getEncoded())))
+                            .toList()));
+        }
         // Release 0.2.0 reads only the first.
         List<X509Certificate> authorities =
                 successor == null ? List.of(authority) : List.of(authority, successor.authority);
@@ -186,9 +215,34 @@ public record PeerCredential(
                             : new PeerCredential(
                                     enclosed,
                                     grant,
-                                    readAuthority(authorities.elements().getLast())));
+                                    readAuthority(authorities.elements().getLast()),
+                                    null,
+                                    readSecret(fields, 1)),
+                    readSecret(fields, 0));
         } catch (IllegalArgumentException | IbidException e) {
             throw new CertificateException("the grant is invalid: " + e.getMessage(), e);
+        }
+    }
+
+    private static @Nullable SecretKey readSecret(Value.Struct fields, int index) throws CertificateException {
+        Value secrets = fields.get("discoverySecrets");
+        if (secrets.equals(Value.MISSING)) {
+            return null;
+        }
+        String invalid = "discoverySecrets must hold " + DiscoverySecrets.BYTES + " bytes in base64 for each CA";
+        if (!(secrets instanceof Value.Array(List<Value> all)
+                && index < all.size()
+                && all.get(index) instanceof Value.Text(String base64))) {
+            throw new CertificateException(invalid);
+        }
+        try {
+            byte[] secret = Base64.getDecoder().decode(base64);
+            if (secret.length != DiscoverySecrets.BYTES) {
+                throw new CertificateException(invalid);
+            }
+            return DiscoverySecrets.of(secret);
+        } catch (IllegalArgumentException e) {
+            throw new CertificateException(invalid, e);
         }
     }
 

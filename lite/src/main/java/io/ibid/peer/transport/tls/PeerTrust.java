@@ -5,6 +5,8 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.SSLSocket;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
@@ -43,6 +45,12 @@ final class PeerTrust extends X509ExtendedTrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
         check(chain);
+        // The JDK keeps a session with a bound value in memory. Its ticket is then 32 random bytes that work once.
+        // A stateless ticket would hold both certificates, behind a key id that repeats in clear.
+        SSLSession session = socket instanceof SSLSocket tls ? tls.getHandshakeSession() : null;
+        if (session != null) {
+            session.putValue("io.ibid.stateful", true);
+        }
     }
 
     @Override

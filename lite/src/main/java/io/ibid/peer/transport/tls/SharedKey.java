@@ -7,6 +7,7 @@ import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.KeyPair;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPrivateKey;
@@ -73,10 +74,20 @@ public final class SharedKey {
 
     /** Certifies a device key. The certificate is valid for ever, since a device whose clock is wrong must find its group too. */
     X509Certificate certify(PublicKey device, String peerKey) {
+        return certify(device, "ibid shared key", peerKey);
+    }
+
+    /** The key in a certificate names its peer, and no release reads the names. So links save their bytes. */
+    TlsContext.Group unnamedMember(KeyPair device) {
+        return new TlsContext.Group(
+                publicKey, new CertifiedKey(device.getPrivate(), certify(device.getPublic(), "key", "peer")));
+    }
+
+    private X509Certificate certify(PublicKey device, String issuer, String subject) {
         try {
             return new CertificateBuilder(
-                            CertificateBuilder.name("ibid shared key"),
-                            CertificateBuilder.name(peerKey),
+                            CertificateBuilder.name(issuer),
+                            CertificateBuilder.name(subject),
                             device,
                             Instant.EPOCH,
                             CertificateAuthority.NEVER)

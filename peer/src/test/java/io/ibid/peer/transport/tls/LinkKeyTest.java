@@ -61,7 +61,7 @@ class LinkKeyTest {
                 Socket near = new Socket(port.getInetAddress(), port.getLocalPort())) {
             new Thread(new FutureTask<>(() -> {
                         try (Socket far = port.accept()) {
-                            return new Tls(serverKeys, "server", null)
+                            return new Tls(serverKeys, null)
                                     .secure(far, serverDials, server)
                                     .socket()
                                     .getInputStream()
@@ -74,10 +74,7 @@ class LinkKeyTest {
     }
 
     private Grant grantOnLink(Identity server, Identity device, boolean serverDials) throws Exception {
-        return link(
-                        server,
-                        serverDials,
-                        socket -> new Tls(deviceKeys, "device", null).secure(socket, !serverDials, device))
+        return link(server, serverDials, socket -> new Tls(deviceKeys, null).secure(socket, !serverDials, device))
                 .proof()
                 .authenticate(name(serverKeys).bytes(), false, Grant.SERVER.encode());
     }

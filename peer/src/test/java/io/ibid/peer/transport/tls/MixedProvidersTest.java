@@ -53,8 +53,7 @@ class MixedProvidersTest {
                         Identity.Mode.CERTIFIED,
                         authority.issue(peer, MockIdentityService.grant(Permissions.ALL, 0)),
                         true);
-        return new Tls(device, peer.toString(), credentials.equals("login") ? null : KEY)
-                .secure(socket, isDialler, identity);
+        return new Tls(device, credentials.equals("login") ? null : KEY).secure(socket, isDialler, identity);
     }
 
     @ParameterizedTest
