@@ -8,6 +8,7 @@ public enum DittoConnectionType {
     BLUETOOTH("Bluetooth"),
     /** TCP over a network. */
     ACCESS_POINT("AccessPoint"),
+    /** Wi-Fi Aware. */
     P2PWIFI("P2PWiFi"),
     WEBSOCKET("WebSocket");
 

@@ -18,6 +18,29 @@ class PresenceGraphJsonTest {
     private static final String KITCHEN = "pkAsz3qHvlyhbqwAiSPaseKLgSMQWqPM2ZGHBSIspdOnzG";
 
     @Test
+    void a_link_between_remote_peers_has_the_type_of_its_radio() {
+        assertRemoteLink("bluetooth", DittoConnectionType.BLUETOOTH, "Bluetooth");
+        assertRemoteLink("wifi-aware", DittoConnectionType.P2PWIFI, "P2PWiFi");
+    }
+
+    private static void assertRemoteLink(String transport, DittoConnectionType type, String jsonName) {
+        List<Connection> links = List.of(new Connection(PeerKey.parse(TILL), transport));
+        PresenceGraph mesh = new PresenceGraph(
+                false, List.of(), List.of(new PresenceGraph.Member(PeerKey.parse(KITCHEN), null, false, links, null)));
+        DittoPresenceGraph graph = DittoPresenceGraph.of(
+                "observer",
+                new PeerDescription("", "", "", "{}"),
+                mesh,
+                Value.Struct.EMPTY,
+                peer -> Value.Struct.EMPTY);
+        assertThat(graph.getRemotePeers())
+                .flatMap(DittoPeer::getConnections)
+                .extracting(DittoConnection::getConnectionType)
+                .containsExactly(type);
+        assertThat(graph.toJson()).contains("\"connectionType\":\"" + jsonName + "\"");
+    }
+
+    @Test
     void the_graph_reads_as_the_golden_file() throws Exception {
         PresenceGraph mesh = new PresenceGraph(
                 false,

@@ -12,6 +12,7 @@ import io.ibid.cli.results.Table;
 import io.ibid.cli.terminal.Console;
 import io.ibid.core.store.Undelivered;
 import io.ibid.core.value.Value;
+import io.ibid.peer.radio.RadioKind;
 import io.ibid.transfer.client.Names;
 import io.ibid.transfer.message.CommandFailure;
 import io.ibid.transfer.message.Count;
@@ -86,6 +87,10 @@ public final class StatusCommand implements Callable<Integer> {
                 String count = "SELECT COUNT(*) AS contents FROM system:missing_attachments";
                 status.put("missingAttachments", field(client.rows(count).getFirst(), "contents"));
             }
+            List<Value.Struct> radios = rowsIfKnown(client, "transports_info").stream()
+                    .filter(row -> row.get("_id") instanceof Value.Text(String id) && RadioKind.isRadio(id))
+                    .toList();
+            status.put("radios", radios.isEmpty() ? Value.MISSING : array(radios));
             Value.Struct mesh = api == null ? null : api.getIfAvailable("mesh");
             if (mesh != null) {
                 status.put("mesh", mesh);
@@ -148,6 +153,9 @@ public final class StatusCommand implements Callable<Integer> {
         print(out, "collection", structs(status.get("collections")), StatusCommand::collectionTable);
         print(out, "peer", peers.stream().filter(StatusCommand::isPeer).toList(), StatusCommand::peerTable);
         printConnections(out, peers);
+        if (status.get("radios") instanceof Value.Array radios) {
+            print(out, "radio", structs(radios), StatusCommand::radioTable);
+        }
         print(out, "subscription", structs(status.get("subscriptions")), StatusCommand::subscriptionTable);
         printDegradations(out, structs(status.get("degradations")));
         printUndelivered(out, structs(status.get("undelivered")));
@@ -288,6 +296,21 @@ public final class StatusCommand implements Callable<Integer> {
                     field(peer.get("lag"), "documents"),
                     bytes(peer.get("sent")),
                     bytes(peer.get("received"))));
+        }
+        return table;
+    }
+
+    private static Table radioTable(List<Value.Struct> radios) {
+        Table table = new Table(List.of("radio", "state", "peers heard", "strangers", "worst problem"));
+        for (Value.Struct row : radios) {
+            Value radio = row.get("value");
+            List<Value> problems = ((Value.Array) field(radio, "problems")).elements();
+            table.add(List.of(
+                    row.get("_id"),
+                    field(radio, "state"),
+                    Value.of(structs(field(radio, "heard")).size()),
+                    field(radio, "strangers"),
+                    problems.isEmpty() ? Value.MISSING : problems.getFirst()));
         }
         return table;
     }

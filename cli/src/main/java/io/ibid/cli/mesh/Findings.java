@@ -30,7 +30,7 @@ public record Findings(List<Value.Struct> rows) {
         return new Value.Array(List.copyOf(rows));
     }
 
-    /** For each cause a paragraph with its code, its messages and its remedy. */
+    /** For each cause a paragraph with its code, its messages and their remedies. */
     public List<String> lines(int columns) {
         List<String> lines = new ArrayList<>();
         for (int i = 0; i < rows.size(); i++) {
@@ -42,8 +42,10 @@ public record Findings(List<Value.Struct> rows) {
                 lines.add(cause);
             }
             addWrapped(lines, text(rows.get(i), "message"), columns);
-            if (i == rows.size() - 1 || !cause.equals(text(rows.get(i + 1), "cause"))) {
-                addWrapped(lines, "What to do: " + text(rows.get(i), "remedy"), columns);
+            String remedy = text(rows.get(i), "remedy");
+            Value.Struct next = i + 1 < rows.size() ? rows.get(i + 1) : Value.Struct.EMPTY;
+            if (!cause.equals(text(next, "cause")) || !remedy.equals(text(next, "remedy"))) {
+                addWrapped(lines, "What to do: " + remedy, columns);
             }
         }
         return lines;

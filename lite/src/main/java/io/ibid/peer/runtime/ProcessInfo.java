@@ -46,9 +46,12 @@ final class ProcessInfo {
         List<Value> addresses = sync.listening().stream().<Value>map(Value::of).toList();
         Value.Struct hint = ComputedCollection.row("discovery_hint", new Value.Array(addresses));
         LanStatus lan = sync.lanStatus();
-        return lan.state() == LanStatus.State.STOPPED
-                ? List.of(hint)
-                : List.of(hint, ComputedCollection.row("lan", lan.toValue()));
+        List<Value.Struct> rows = new ArrayList<>(List.of(hint));
+        if (lan.state() != LanStatus.State.STOPPED) {
+            rows.add(ComputedCollection.row("lan", lan.toValue()));
+        }
+        rows.addAll(RadioRows.of(sync.radioStatuses()));
+        return rows;
     }
 
     private long uptimeSeconds() {

@@ -9,11 +9,14 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Value;
 import io.ibid.peer.Release;
+import io.ibid.peer.runtime.sync.PresenceJson;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -114,18 +117,17 @@ final class SystemInfo implements SystemCollection {
     }
 
     private void replication(Rows rows, Source source) {
-        long connected = 0;
+        List<String> connectionTypes = new ArrayList<>();
         boolean server = false;
         for (Value.Struct peer : rowsOf(source, "sync_peers")) {
-            if (peer.get("status").equals(Value.of("Connected"))) {
-                connected++;
+            if (peer.get("transport") instanceof Value.Text(String transport)) {
+                connectionTypes.add(PresenceJson.connectionType(transport).toLowerCase(Locale.ROOT));
                 server |= peer.get("role").equals(Value.of("server"));
             }
         }
-        rows.add("replication", "connections_bluetooth", Value.of(0));
-        rows.add("replication", "connections_p2pwifi", Value.of(0));
-        rows.add("replication", "connections_accesspoint", Value.of(connected));
-        rows.add("replication", "connections_websocket", Value.of(0));
+        for (String type : List.of("bluetooth", "p2pwifi", "accesspoint", "websocket")) {
+            rows.add("replication", "connections_" + type, Value.of(Collections.frequency(connectionTypes, type)));
+        }
         rows.add("replication", "is_connected_to_ditto_cloud", Value.of(server));
         database.sync()
                 .status()

@@ -11,7 +11,7 @@ public enum Cause {
             "Free disk space; writes and sync then resume by themselves. If the disk is damaged, repair it and restart the peer."),
     SYNC_STOPPED("Start sync, in the SDK with sync.start()."),
     NO_TRANSPORT(
-            "Turn on discovery with --lan, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),
+            "Turn on discovery with --lan or --bluetooth, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),
     WRONG_CLOCK("Correct the clock that is wrong."),
     LOGIN_EXPIRED("Let the device log in again. To stay offline for longer, it needs a login with a longer lifetime."),
     LOGIN_REVOKED("Let the device log in again with a new token, if its user should still have access."),
@@ -30,7 +30,7 @@ public enum Cause {
     INCOMPATIBLE_PEER("Upgrade the older of the two peers."),
     CONNECTION_DENIED("Let the connection request handler allow this peer, if it should have access."),
     AT_CAPACITY(
-            "Raise mesh_chooser_max_wlan_connections, or connect the peer by a configured address, which does not count."),
+            "Raise mesh_chooser_max_wlan_connections (for Bluetooth, mesh_chooser_max_active_ble_clients), or connect the peer by a configured address, which does not count."),
     CONNECTION_FAILED("The logs of both peers have the details."),
     DISCOVERY_FAILED(
             "Connect the device to a network that IBID_LAN_INTERFACES allows, and free the port of tcp_server_bind_mdns_server_port."),
@@ -38,6 +38,21 @@ public enum Cause {
     NO_PEER_FOUND(
             "Start another peer on this network. If one is running, allow multicast (UDP port 5353) in the access point and the"
                     + " firewalls, or list the other peers in transports_discovered_peers."),
+    NO_RADIO_DRIVER(
+            "On Linux, add io.ibid:ibid-bluez and do not set IBID_BLUETOOTH_ADAPTER to none. On Android, add io.ibid:ibid-android."
+                    + " Other systems need a driver of your own, passed to sync.setRadio."),
+    NO_RADIO_ADAPTER("Plug in an adapter, or disable this transport."),
+    RADIO_OFF("Switch the radio on."),
+    RADIO_NOT_PERMITTED("Grant the app the permissions to scan, advertise and connect."),
+    RADIO_UNAVAILABLE("The radio retries by itself. If this lasts, switch it off and on."),
+    RADIO_LINK_FAILED(
+            "Move the devices closer together, and disconnect other accessories from both: an adapter holds only a few links."),
+    OUT_OF_RANGE(
+            "Move closer to another peer, and check that it syncs with its radio on. The two then connect by themselves."),
+    ONLY_STRANGERS(
+            "Give the peers that should sync the same --shared-key or server, the same --database and the same --sync-group."),
+    RADIO_UNSTABLE("Change the setting of the system that cuts links."),
+    RADIO_TRACKABLE("Change the setting of the system that reveals the device."),
     CONNECTING("Ask again in a few seconds."),
     NO_SUBSCRIPTION(
             "Subscribe to the documents that the peer needs, with --subscribe \"SELECT * FROM collection\" or sync.registerSubscription."),

@@ -6,7 +6,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.CandidateStatus;
 import io.ibid.core.sync.status.AddressStatus;
 import io.ibid.core.sync.status.Rejection;
-import io.ibid.peer.discovery.LanStatus;
+import io.ibid.peer.radio.RadioKind;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.transport.stream.CustomTransport;
 import io.ibid.peer.transport.stream.ServerAddress;
@@ -16,6 +16,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Explains the connections that fail: those to configured addresses, those to discovered peers, and those that remote peers attempt. */
@@ -72,16 +73,13 @@ final class ConnectionCheck {
 
     private void checkHasTransport() {
         if (facts.isAlone()
-                && !facts.isServer()
-                && !facts.isListening()
-                && facts.sync().addresses().isEmpty()
+                && !facts.usesNetwork()
                 && facts.candidates().isEmpty()
-                && facts.lan().state() == LanStatus.State.DISABLED
-                && facts.lan().port() == 0) {
+                && facts.radios().stream().noneMatch(RadioCheck::isTransport)) {
             findings.add(
                     new Finding(
                             Cause.NO_TRANSPORT,
-                            "This peer is connected to nobody: it has no address to connect to and no port for peers, and does not search the LAN."));
+                            "This peer is connected to nobody: it has no address to connect to and no port for peers, does not search the LAN, and has no radio that is enabled and has a driver and an adapter."));
         }
     }
 
@@ -98,7 +96,10 @@ final class ConnectionCheck {
         }
     }
 
-    /** Announcements outlive their devices, so a discovered peer that does not respond matters only to a peer that has nobody else. */
+    /**
+     * Announcements on the LAN outlive their devices, so a peer that does not respond there matters only to a peer that has nobody else. A radio
+     * has just heard its candidates.
+     */
     private void checkDiscovered(CandidateStatus status) {
         String address = status.candidate().addresses().getFirst();
         switch (status.state()) {
@@ -115,7 +116,7 @@ final class ConnectionCheck {
                     if (facts.isAlone()) {
                         addConnecting(address, status.peer());
                     }
-                } else if (facts.isAlone() || status.candidate().isForced() || isFault(failure)) {
+                } else if (facts.isAlone() || status.candidate().isForced() || isRadio(address) || isFault(failure)) {
                     addOutgoing(address, status.peer(), failure);
                 }
             }
@@ -156,11 +157,28 @@ final class ConnectionCheck {
         if (failure.kind() == Kind.NO_CREDENTIAL && facts.login() != Facts.OwnLogin.NO_DEFECT) {
             return; // the finding about the login says more
         }
-        Explanation explanation = CustomTransport.isAddress(address) && INCONCLUSIVE.contains(failure.kind())
-                ? new Explanation(Cause.CONNECTION_FAILED, "no peer responds on that stream" + detail(failure))
-                : explain(failure, ServerAddress.isUrl(address));
+        Explanation explanation = explainAt(address, failure);
         findings.add(new Finding(
                 explanation.cause(), subject + ", because " + explanation.because() + ".", peer, address, null));
+    }
+
+    private static Explanation explainAt(String address, ConnectionFailure failure) {
+        if (INCONCLUSIVE.contains(failure.kind())) {
+            if (CustomTransport.isAddress(address)) {
+                return new Explanation(Cause.CONNECTION_FAILED, "no peer responds on that stream" + detail(failure));
+            }
+            if (isRadio(address)) {
+                String reasons = failure.kind() == Kind.CLOSED
+                        ? "the link is cut, or the remote application denies it"
+                        : "an adapter is full, or the device is at the edge of the range or has just left it";
+                return new Explanation(Cause.RADIO_LINK_FAILED, reasons + detail(failure));
+            }
+        }
+        return explain(failure, ServerAddress.isUrl(address));
+    }
+
+    private static boolean isRadio(String address) {
+        return Stream.of(RadioKind.values()).anyMatch(kind -> address.startsWith(kind.transport() + ":"));
     }
 
     private static String detail(ConnectionFailure failure) {

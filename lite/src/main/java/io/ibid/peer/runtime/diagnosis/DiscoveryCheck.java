@@ -1,7 +1,5 @@
 package io.ibid.peer.runtime.diagnosis;
 
-import static io.ibid.core.threshold.DiagnosisThreshold.FIRST_SEARCH_MS;
-
 import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.peer.discovery.Discovery;
 import io.ibid.peer.discovery.LanStatus;
@@ -43,7 +41,7 @@ final class DiscoveryCheck {
 
     /** Names the peers that come closest to being neighbours. */
     private static Finding whyNobodyIsFound(Facts facts) {
-        if (isFirstSearch(facts)) {
+        if (facts.isFirstSearch()) {
             return new Finding(Cause.CONNECTING, "This peer has only just begun to search the LAN.");
         }
         LanStatus.Census heard = facts.lan().census();
@@ -84,7 +82,7 @@ final class DiscoveryCheck {
         }
         boolean isDeaf = lan.state() == LanStatus.State.ON
                 && LanStatus.decisive(lan.networks()).stream().noneMatch(Discovery.Network::hearsItself)
-                && !isFirstSearch(facts);
+                && !facts.isFirstSearch();
         return isDeaf
                 ? new Finding(
                         Cause.MULTICAST_BLOCKED,
@@ -100,10 +98,6 @@ final class DiscoveryCheck {
                 : new Finding(
                         Cause.MULTICAST_BLOCKED,
                         "Multicast is blocked on this device: it cannot send its announcement (" + lan.error() + ").");
-    }
-
-    private static boolean isFirstSearch(Facts facts) {
-        return !FIRST_SEARCH_MS.isReachedBy(facts.sync().runningMs());
     }
 
     private static String interfaces(Facts facts) {

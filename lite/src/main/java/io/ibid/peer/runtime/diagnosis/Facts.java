@@ -4,7 +4,9 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.CandidateStatus;
 import io.ibid.core.mesh.PresenceGraph;
 import io.ibid.core.sync.status.SyncFacts;
+import io.ibid.core.threshold.DiagnosisThreshold;
 import io.ibid.peer.discovery.LanStatus;
+import io.ibid.peer.radio.RadioStatus;
 import java.util.List;
 import java.util.function.Function;
 
@@ -25,6 +27,7 @@ record Facts(
         PresenceGraph graph,
         List<CandidateStatus> candidates,
         LanStatus lan,
+        List<RadioStatus> radios,
         Function<PeerKey, String> names) {
 
     enum OwnLogin {
@@ -47,6 +50,20 @@ record Facts(
     /** Whether the peer is connected to this one, directly or through relays. */
     boolean isInMesh(PeerKey peer) {
         return isNeighbour(peer) || graph.member(peer) != null;
+    }
+
+    /** Whether sync has run so briefly that it is normal to have discovered nobody. */
+    boolean isFirstSearch() {
+        return !DiagnosisThreshold.FIRST_SEARCH_MS.isReachedBy(sync.runningMs());
+    }
+
+    /** Whether this peer listens, dials or searches by any other means than a radio. */
+    boolean usesNetwork() {
+        return isServer
+                || isListening
+                || !sync.addresses().isEmpty()
+                || lan.state() != LanStatus.State.DISABLED
+                || lan.port() != 0;
     }
 
     boolean isAlone() {

@@ -12,33 +12,50 @@ import org.jspecify.annotations.Nullable;
  *
  * @param message one sentence
  * @param peer the remote peer concerned; null if that is this peer itself, or unknown
+ * @param ownRemedy replaces the remedy of the cause
  */
 record Finding(
         Cause cause,
         String message,
         @Nullable PeerKey peer,
         @Nullable String address,
-        @Nullable String collection) {
+        @Nullable String collection,
+        @Nullable String ownRemedy) {
+
+    Finding(
+            Cause cause,
+            String message,
+            @Nullable PeerKey peer,
+            @Nullable String address,
+            @Nullable String collection) {
+        this(cause, message, peer, address, collection, null);
+    }
 
     Finding(Cause cause, String message) {
         this(cause, message, null, null, null);
     }
 
     Finding withPeer(@Nullable PeerKey other) {
-        return new Finding(cause, message, other, address, collection);
+        return new Finding(cause, message, other, address, collection, ownRemedy);
     }
 
     Finding withCollection(String other) {
-        return new Finding(cause, message, peer, address, other);
+        return new Finding(cause, message, peer, address, other, ownRemedy);
     }
 
     Finding withMessage(String other) {
-        return new Finding(cause, other, peer, address, collection);
+        return new Finding(cause, other, peer, address, collection, ownRemedy);
+    }
+
+    Finding withRemedy(String other) {
+        return new Finding(cause, message, peer, address, collection, other);
     }
 
     /** Stays the same for as long as the finding lasts, so that an observer can tell new findings from old ones. */
     String id() {
-        return Stream.of(cause.code(), peer, address, collection)
+        // A driver may report several problems of one kind, which differ only in their words.
+        String variant = ownRemedy == null ? null : Integer.toHexString(message.hashCode());
+        return Stream.of(cause.code(), peer, address, collection, variant)
                 .filter(Objects::nonNull)
                 .map(Object::toString)
                 .collect(Collectors.joining("/"));
@@ -52,7 +69,7 @@ record Finding(
                 .put("address", textOrNull(address))
                 .put("collection", textOrNull(collection))
                 .put("message", Value.of(message))
-                .put("remedy", Value.of(cause.remedy()))
+                .put("remedy", Value.of(ownRemedy == null ? cause.remedy() : ownRemedy))
                 .build();
     }
 

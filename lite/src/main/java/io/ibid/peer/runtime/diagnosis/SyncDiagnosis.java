@@ -82,6 +82,7 @@ public final class SyncDiagnosis implements SystemCollection {
             return Stream.of(
                             ConnectionCheck.findings(facts),
                             DiscoveryCheck.findings(facts),
+                            RadioCheck.findings(facts),
                             DataCheck.findings(facts),
                             UndeliveredCheck.findings(database, snapshot),
                             AttachmentCheck.findings(database, isServer),
@@ -107,6 +108,7 @@ public final class SyncDiagnosis implements SystemCollection {
                 graph,
                 database.chooser().statuses(),
                 sync.lanStatus(),
+                sync.radioStatuses(),
                 peer -> Sentences.peer(peer, deviceName(peer, graph, snapshot)));
     }
 

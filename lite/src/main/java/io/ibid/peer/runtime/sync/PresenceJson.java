@@ -91,6 +91,7 @@ public final class PresenceJson {
     public static String connectionType(String transport) {
         return switch (transport.toLowerCase(Locale.ROOT)) {
             case "bluetooth" -> "Bluetooth";
+            case "wifi-aware" -> "P2PWiFi";
             case "websocket", "ws" -> "WebSocket";
             default -> "AccessPoint";
         };

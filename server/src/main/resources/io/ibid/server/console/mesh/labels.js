@@ -10,6 +10,7 @@ const TRANSPORTS = new Map([
   ['tls', { label: 'TLS', colour: 'var(--series-1)' }],
   ['websocket', { label: 'WebSocket', colour: 'var(--series-2)' }],
   ['bluetooth', { label: 'Bluetooth', colour: 'var(--series-4)' }],
+  ['wifi-aware', { label: 'Wi-Fi Aware', colour: 'var(--series-6)' }],
 ]);
 
 const LINK_STATES = { down: 'Not connected', cut: 'Cut', reconnecting: 'Reconnecting' };
