@@ -38,6 +38,7 @@ record Archive(Path home, Path runtime) {
 
     void assertDemoAgrees(Path folder) throws IOException, InterruptedException {
         assertThat(ibid(folder, "demo", "--once").output()).contains("All agree");
+        assertThat(ibid(folder, "demo", "--radio", "--once").output()).contains("simulated", "All agree");
     }
 
     /** Starts a server with a generated shared key, writes and reads through the shell, and ends the server by SIGTERM. */

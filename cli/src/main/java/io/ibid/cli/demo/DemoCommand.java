@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
             "Then print a link that opens the console, and stay until Ctrl-C."
         },
         footerHeading = "%nExample:%n",
-        footer = {"  ./ibid demo --once", "  ./ibid demo --cluster"})
+        footer = {"  ./ibid demo --once", "  ./ibid demo --cluster", "  ./ibid demo --radio"})
 public final class DemoCommand implements Callable<Integer> {
     @Option(
             names = "--once",
@@ -51,27 +51,42 @@ public final class DemoCommand implements Callable<Integer> {
                     "Run three Kafka brokers and three servers instead, kill the leader under load, and check every write.")
     private boolean cluster;
 
+    @Option(
+            names = "--radio",
+            description =
+                    "Run four flight attendants' tablets instead, which sync over simulated Bluetooth without a server.")
+    private boolean radio;
+
     @Spec
     private CommandSpec spec;
 
     @Override
     public Integer call() throws InterruptedException {
         if (cluster) {
-            for (String option : List.of("--peers", "--http")) {
-                if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
-                    throw CommandFailure.usage(option + " cannot be used with --cluster");
-                }
-            }
+            rejectBeside("--cluster", List.of("--peers", "--http", "--radio"));
             ClusterDemo.run(temporaryDirectory(), Console.stdout(), once ? null : DemoCommand::stayForEver);
+            return 0;
+        }
+        Address address = Address.of("--http", http);
+        ServerOptions server = new ServerOptions(address.host(), address.port());
+        if (radio) {
+            rejectBeside("--radio", List.of("--peers"));
+            RadioDemo.run(temporaryDirectory(), server, Console.stdout(), once ? null : DemoCommand::stayForEver);
             return 0;
         }
         if (peers < 3 || peers > Demo.peersMax()) {
             throw CommandFailure.usage("--peers " + peers + " is out of range: 3 to " + Demo.peersMax());
         }
-        Address address = Address.of("--http", http);
-        ServerOptions server = new ServerOptions(address.host(), address.port());
         Demo.run(temporaryDirectory(), peers, server, Console.stdout(), once ? null : DemoCommand::stayForEver);
         return 0;
+    }
+
+    private void rejectBeside(String mode, List<String> options) {
+        for (String option : options) {
+            if (spec.commandLine().getParseResult().hasMatchedOption(option)) {
+                throw CommandFailure.usage(option + " cannot be used with " + mode);
+            }
+        }
     }
 
     private static void stayForEver() {

@@ -8,6 +8,8 @@ import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HexFormat;
 import java.util.List;
 
 /** The server of the demo. It runs in the demo's own process, so that its {@link DemoRoutes} can reach the cables. */
@@ -24,12 +26,20 @@ record DemoServer(OpenDatabase database, Server http, String url) implements End
             database.mesh().introduce(Device.described(NAME, METADATA));
             database.sync().start(List.of("127.0.0.1:0"), List.of());
             Server http = Server.start(database, options);
-            String host = http.host().contains(":") ? "[" + http.host() + "]" : http.host();
-            return new DemoServer(database, http, http.scheme() + "://" + host + ":" + http.port());
+            return new DemoServer(database, http, urlOf(http));
         } catch (IbidException e) {
             database.close();
             throw CommandFailure.failure(NAME + " exited before it was ready: " + e.getMessage());
         }
+    }
+
+    static String urlOf(Server http) {
+        String host = http.host().contains(":") ? "[" + http.host() + "]" : http.host();
+        return http.scheme() + "://" + host + ":" + http.port();
+    }
+
+    static String newApiKey() {
+        return "demo-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
     }
 
     @Override

@@ -6,9 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.util.Comparator;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -43,7 +41,7 @@ final class Network implements AutoCloseable {
     /** Takes over the directory and deletes it at the end. */
     Network(Path directory) {
         this.directory = directory;
-        this.apiKey = "demo-" + HexFormat.of().toHexDigits(new SecureRandom().nextLong());
+        this.apiKey = DemoServer.newApiKey();
     }
 
     /**

@@ -6,12 +6,21 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.AccessRule;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Principal;
+import io.ibid.server.routing.Route;
+import java.util.List;
 
 /** {@code GET /api/v5/whoami}: describes the request's credential, and the database that the request addresses. */
 public final class WhoAmI {
     private WhoAmI() {}
 
-    public static void send(Exchange exchange) {
+    /** @param extraRoutes the routes that the process has added to the server's own */
+    public static Route.Handler handler(List<Route> extraRoutes) {
+        boolean isRadioDemo =
+                extraRoutes.stream().anyMatch(route -> route.path().equals("/api/v5/demo/cabin"));
+        return exchange -> send(exchange, isRadioDemo);
+    }
+
+    private static void send(Exchange exchange, boolean isRadioDemo) {
         Principal principal = exchange.principal();
         OpenDatabase database = exchange.database().open();
         exchange.sendJson(
@@ -30,6 +39,7 @@ public final class WhoAmI {
                         .put("kind", Value.of(database.options().server() ? "server" : "peer"))
                         .put("peerKey", Value.of(database.peerKey()))
                         .put("version", Value.of(Release.VERSION))
+                        .put("isRadioDemo", isRadioDemo ? Value.TRUE : Value.MISSING)
                         .build());
     }
 }

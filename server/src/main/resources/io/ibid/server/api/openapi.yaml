@@ -981,6 +981,75 @@ paths:
         '404': {description: The demo has no such peer., content: *failure}
         <<: *bodyErrors
 
+  /api/v5/demo/cabin:
+    get:
+      operationId: getDemoCabin
+      tags: [demo]
+      summary: Describe the flight attendants of the radio demo
+      description: The credential must be allowed to read all documents.
+      x-role: read
+      x-demo-only: true
+      responses:
+        '200': {description: The cabin., content: {application/json: {schema: {$ref: '#/components/schemas/DemoCabin'}}}}
+        <<: *errors
+
+  /api/v5/demo/cabin/{name}/move:
+    post:
+      operationId: moveDemoAttendant
+      tags: [demo]
+      summary: Move an attendant and its simulated radio
+      x-role: admin
+      x-demo-only: true
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, example: Economy}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {$ref: '#/components/schemas/DemoPosition'}
+            example: {x: 55, y: 0}
+      responses:
+        '200': {description: The cabin., content: {application/json: {schema: {$ref: '#/components/schemas/DemoCabin'}}}}
+        '404': {description: There is no such attendant., content: *failure}
+        <<: *bodyErrors
+
+  /api/v5/demo/cabin/{name}/order:
+    post:
+      operationId: takeDemoOrder
+      tags: [demo]
+      summary: Take an order on one tablet
+      x-role: admin
+      x-demo-only: true
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, example: Economy}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [seat, item], properties: {seat: {type: string}, item: {type: string}}}
+            example: {seat: 12C, item: Coffee}
+      responses:
+        '200': {description: The cabin., content: {application/json: {schema: {$ref: '#/components/schemas/DemoCabin'}}}}
+        '404': {description: There is no such attendant., content: *failure}
+        <<: *bodyErrors
+
+  /api/v5/demo/cabin/{name}/serve:
+    post:
+      operationId: serveDemoOrder
+      tags: [demo]
+      summary: Mark an order as served on one tablet
+      x-role: admin
+      x-demo-only: true
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, example: Economy}]
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema: {type: object, required: [id], properties: {id: {description: The order's `_id`.}}}
+            example: {id: order-1}
+      responses:
+        '200': {description: The cabin., content: {application/json: {schema: {$ref: '#/components/schemas/DemoCabin'}}}}
+        '404': {description: There is no such attendant or order., content: *failure}
+        <<: *bodyErrors
+
   # ---- aliases
 
   /api/v4/store/execute:
@@ -1331,6 +1400,7 @@ components:
         database: {type: string}
         permissions: {type: object, description: What it may read and write.}
         maxAttachmentBytes: {type: integer, format: int64, description: The limit of an upload.}
+        isRadioDemo: {type: boolean, description: Only `ibid demo --radio` sends it.}
         isDatabaseInPath: {type: boolean, description: Whether the path that reached the server begins with the database's id.}
         kind: {type: string, enum: [server, peer]}
         peerKey: {type: string, description: Of this database on this server or peer.}
@@ -1644,6 +1714,33 @@ components:
       properties:
         peers: {type: array, items: {$ref: '#/components/schemas/DemoPeer'}}
         links: {type: array, items: {$ref: '#/components/schemas/DemoLink'}}
+    DemoCabin:
+      type: object
+      required: [rangeMetres, bytesPerSecond, rearGalley, attendants]
+      properties:
+        rangeMetres: {type: number}
+        bytesPerSecond: {type: integer}
+        rearGalley: {$ref: '#/components/schemas/DemoPosition'}
+        attendants:
+          type: array
+          items:
+            type: object
+            required: [name, peerKey, position, station, hops, sent, orders]
+            properties:
+              name: {type: string}
+              peerKey: {type: string}
+              position: {$ref: '#/components/schemas/DemoPosition'}
+              station: {$ref: '#/components/schemas/DemoPosition'}
+              hops: {type: object, additionalProperties: {type: integer}, description: The links to each reachable peer by its key.}
+              sent: {type: object, additionalProperties: {type: integer}, description: The bytes sent to each peer by its key.}
+              orders: {type: array, items: {type: object, additionalProperties: true}, description: The newest 100 on this tablet.}
+    DemoPosition:
+      type: object
+      description: In metres from the nose and from the middle of the cabin.
+      required: [x, y]
+      properties:
+        x: {type: number, minimum: 0, maximum: 60}
+        y: {type: number, minimum: -3, maximum: 3}
     DemoPeer:
       type: object
       required: [name, peerKey, url, note, error]

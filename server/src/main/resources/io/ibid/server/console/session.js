@@ -16,6 +16,7 @@ import { createStore } from './store.js';
  * @property {'server'|'peer'} kind
  * @property {string} peerKey
  * @property {string} version
+ * @property {boolean} [isRadioDemo]
  */
 
 /** `{phase: 'checking'}`, `{phase: 'signedOut', error?}`, `{phase: 'unavailable', error}` or `{phase: 'signedIn', identity}`. */

@@ -59,6 +59,7 @@ public final class AccessRules {
         route(READ_ALL, "GET /api/v5/mesh");
         route(READ_ALL, "GET /metrics");
         route(READ_ALL, "GET /api/v5/demo");
+        route(READ_ALL, "GET /api/v5/demo/cabin");
         route(DIAGNOSTICS, "POST /api/v4|v5/sync/remote_execute");
         route(WRITE, "POST /api/v4|v5/store/write");
         route(WRITE_SOME, "POST /api/v5/import");
@@ -91,6 +92,9 @@ public final class AccessRules {
         route(ADMIN, "GET /api/v5/audit");
         route(ADMIN, "POST /api/v5/demo/links/{id}");
         route(ADMIN, "POST /api/v5/demo/peers/{name}/note");
+        route(ADMIN, "POST /api/v5/demo/cabin/{name}/move");
+        route(ADMIN, "POST /api/v5/demo/cabin/{name}/order");
+        route(ADMIN, "POST /api/v5/demo/cabin/{name}/serve");
         route(OPERATOR, "POST /api/v5/limits");
         route(OPERATOR, "POST /api/v5/auth/authority/rotate");
         route(OPERATOR, "POST /api/v5/auth/authority/retire");

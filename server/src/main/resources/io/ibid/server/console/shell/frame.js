@@ -7,7 +7,7 @@ import { can, identity, openDatabase, signOut } from '../session.js';
 import { useStore } from '../store.js';
 import { toggleTheme, useTheme } from '../theme.js';
 import { Badge, Button, Confirmations, Icon, Menu, Toasts } from '../ui/index.js';
-import { CurrentView, VIEWS } from './views.js';
+import { CurrentView, availableViews } from './views.js';
 
 export const RECONNECT_MS = 2000;
 
@@ -64,14 +64,14 @@ function Rail({ route: { view: current, address } }) {
   const link = ({ id, icon, title }) => html`
     <a href=${(id !== current && lastAddresses.get(id)) || href([id])} aria-current=${id === current ? 'page' : undefined}><${Icon} name=${icon} size=${18} />${title}</a>
   `;
-  return html`<nav class="rail" aria-label="Views">${VIEWS.map(link)}</nav>`;
+  return html`<nav class="rail" aria-label="Views">${availableViews().map(link)}</nav>`;
 }
 
 /** The bars around every view. */
 export function Frame() {
   const route = useRoute();
   const main = useRef();
-  const title = VIEWS.find(({ id }) => id === route.view)?.title;
+  const title = availableViews().find(({ id }) => id === route.view)?.title;
   useEffect(() => {
     document.title = [title, identity().database, 'Ibid'].filter(Boolean).join(' · ');
   }, [title]);

@@ -13,6 +13,7 @@ const PATHS = {
   'arrow-left': 'M19 12H5M11 6l-6 6 6 6',
   'arrow-right': 'M5 12h14M13 6l6 6-6 6',
   'arrow-up': 'M12 19V5M6 11l6-6 6 6',
+  bluetooth: 'M6.5 7.5 17 16.5 12 21V3l5 4.5-10.5 9',
   bolt: 'M13 3 5 13.5h6.5L11 21l8-10.5h-6.5z',
   braces: 'M9 4C5 4 8.5 12 4 12c4.5 0 1 8 5 8M15 4c4 0 .5 8 5 8-4.5 0-1 8-5 8',
   check: 'M5 12.5l4.5 4.5L19 7.5',
