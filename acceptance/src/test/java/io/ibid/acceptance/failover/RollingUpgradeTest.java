@@ -1,9 +1,9 @@
 package io.ibid.acceptance.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ibid.acceptance.processes.Child;
+import io.ibid.acceptance.releases.ReleasedBuild;
 import io.ibid.peer.Release;
 import io.ibid.peer.runtime.folder.FileTree;
 import io.ibid.testbed.ClusterView;
@@ -11,13 +11,9 @@ import io.ibid.testbed.Fields;
 import io.ibid.testbed.IbidProcess;
 import io.ibid.testbed.LocalCluster;
 import io.ibid.testbed.LocalKafka;
-import io.ibid.testkit.Command;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -26,14 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Upgrades a cluster of release 0.2.0 under all {@link Workloads}, one server after the other. */
 @Tag("long")
 class RollingUpgradeTest {
-    private static final String RELEASE = "8ffc6b6b";
-
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     private Path folder;
 
     @Test
     void a_rolling_upgrade_loses_nothing_and_both_releases_follow_each_other() throws Exception {
-        String released = releasedClassPath();
+        String released = ReleasedBuild.classPath(folder);
         System.out.println("logging to " + folder);
         LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
         try (LocalCluster cluster =
@@ -98,28 +92,5 @@ class RollingUpgradeTest {
                 .isEqualTo(upgraded);
         workloads.awaitIncrements(40);
         System.out.println(Instant.now() + " " + upgraded + " servers are upgraded");
-    }
-
-    /** Builds the release from the repository's history, unless {@code -Dibid.release=DIR} names a checkout of it. */
-    private String releasedClassPath() throws Exception {
-        Path checkout = Path.of(
-                System.getProperty("ibid.release", folder.resolve("release").toString()));
-        if (!Files.exists(checkout)) {
-            Path archive = folder.resolve("release.tar");
-            Command.Result export = Command.of("git", "-C", "..", "archive", "--output=" + archive, RELEASE)
-                    .run();
-            assumeTrue(export.code() == 0, "the repository lacks the commit " + RELEASE + ": " + export.output());
-            Command.of("tar", "-xf", archive, "-C", Files.createDirectory(checkout))
-                    .output();
-        }
-        Command.of(checkout.resolve("ibid"), "classpath")
-                .with("JAVA_HOME", Command.JDK)
-                .output();
-        // That prints the SDK's class path. The launcher keeps the command line's beside the jars.
-        try (Stream<Path> builds = Files.list(checkout.resolve(".ibid/run"))) {
-            return Files.readString(
-                            builds.max(Comparator.naturalOrder()).orElseThrow().resolve("classpath"))
-                    .strip();
-        }
     }
 }

@@ -80,12 +80,16 @@ public final class Child implements AutoCloseable {
     }
 
     /** Likewise, on a host of a virtual network, where it may multicast on every interface. */
-    static Child startOn(VirtualNetwork.Host host, String name, Path folder, String... arguments) throws IOException {
+    static Child startOn(VirtualNetwork.Host host, String classPath, String name, Path folder, String... arguments)
+            throws IOException {
         return start(
                 name,
                 folder,
                 Map.of(InterfaceFilter.VARIABLE, "all"),
-                command -> command.addAll(0, host.command(List.of())),
+                command -> {
+                    Collections.replaceAll(command, Launched.CLASS_PATH, classPath);
+                    command.addAll(0, host.command(List.of()));
+                },
                 arguments);
     }
 

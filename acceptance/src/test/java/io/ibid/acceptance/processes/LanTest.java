@@ -150,6 +150,24 @@ final class LanTest {
         assertThat(stranger.lan().get("other_credentials")).isNotEqualTo(Value.of(0));
     }
 
+    @Test
+    @Tag("long")
+    void a_device_takes_another_port_on_another_network() throws Exception {
+        String key = newKey();
+        Host moving = network.host();
+        Host resident = network.host();
+        moving.connect("eth0", "shop", "10.9.0.2/24");
+        resident.connect("eth0", "annex", "10.7.0.3/24");
+        List<Node> peers = List.of(peer(moving, "--shared-key", key), peer(resident, "--shared-key", key));
+        Node device = peers.getFirst();
+        Value port = device.lan().get("port");
+        orderOnEach(peers);
+        moving.ip("link set eth0 down");
+        moving.connect("eth1", "annex", "10.7.0.2/24");
+        device.await("another port", () -> !device.lan().get("port").equals(port));
+        converge("a device has moved", peers);
+    }
+
     private static boolean isAlone(Node peer) throws Exception {
         return peer.execute("SELECT _id FROM system:sync_peers WHERE documents.sync_session_status = 'Connected'")
                 .isEmpty();

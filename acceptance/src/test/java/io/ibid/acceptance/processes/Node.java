@@ -1,5 +1,6 @@
 package io.ibid.acceptance.processes;
 
+import io.ibid.acceptance.Launched;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.testkit.Programs;
@@ -20,10 +21,17 @@ final class Node implements AutoCloseable {
     private final VirtualNetwork.Host host;
     private final Path folder;
     private final List<String> arguments;
+    private String classPath;
     private Child child;
 
     /** Starts {@code peer} or {@code serve} with these arguments, a data folder and the API key. */
     Node(String name, VirtualNetwork.Host host, Path folder, List<String> command) throws IOException {
+        this(name, host, folder, Launched.CLASS_PATH, command);
+    }
+
+    Node(String name, VirtualNetwork.Host host, Path folder, String classPath, List<String> command)
+            throws IOException {
+        this.classPath = classPath;
         this.name = name;
         this.host = host;
         this.folder = folder;
@@ -41,12 +49,18 @@ final class Node implements AutoCloseable {
     }
 
     private Child start() throws IOException {
-        return Child.startOn(host, name, folder, arguments.toArray(String[]::new));
+        return Child.startOn(host, classPath, name, folder, arguments.toArray(String[]::new));
     }
 
     /** Starts the same command again, after the process has ended. */
     void restart() throws IOException {
         child = start();
+    }
+
+    /** Restarts a process of an earlier release with this build. */
+    void upgrade() throws IOException {
+        classPath = Launched.CLASS_PATH;
+        restart();
     }
 
     Child process() {

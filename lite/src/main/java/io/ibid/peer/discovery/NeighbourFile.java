@@ -15,11 +15,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 
 /**
@@ -34,7 +36,7 @@ public final class NeighbourFile {
 
     private record Entry(Neighbour neighbour, long syncGroup, long heardAtMs) {}
 
-    private record Contents(int port, List<Entry> entries) {}
+    private record Contents(int port, Set<String> hosts, List<Entry> entries) {}
 
     private final Path file;
     private final DataCipher cipher;
@@ -50,6 +52,27 @@ public final class NeighbourFile {
     /** The port that was announced last; 0 if none was. */
     public int port() {
         return contents.port();
+    }
+
+    /** This device's IP addresses when it last had any, apart from loopback. */
+    public Set<String> hosts() {
+        return contents.hosts();
+    }
+
+    /**
+     * Records this device's IP addresses, and drops the port if none has stayed. No neighbour can then reach the port that it remembers, and a
+     * stranger could recognize the device by it.
+     *
+     * @return whether the port was dropped
+     */
+    public boolean moveTo(Set<String> hosts) {
+        if (hosts.isEmpty() || hosts.equals(contents.hosts())) {
+            return false;
+        }
+        boolean hasMoved = !contents.hosts().isEmpty() && Collections.disjoint(hosts, contents.hosts());
+        contents = new Contents(hasMoved ? 0 : contents.port(), hosts, contents.entries());
+        write();
+        return hasMoved;
     }
 
     public List<Neighbour> neighbours(long syncGroup) {
@@ -78,7 +101,8 @@ public final class NeighbourFile {
                         .thenComparing(entry -> !heardNow.contains(entry.neighbour()))
                         .thenComparing(entry -> entry.neighbour().peer()))
                 .toList();
-        Contents updated = new Contents(port, List.copyOf(recent.subList(0, REMEMBERED_NEIGHBOURS.cap(recent.size()))));
+        Contents updated = new Contents(
+                port, contents.hosts(), List.copyOf(recent.subList(0, REMEMBERED_NEIGHBOURS.cap(recent.size()))));
         if (!updated.equals(contents)) {
             contents = updated;
             write();
@@ -88,6 +112,12 @@ public final class NeighbourFile {
     private void write() {
         Value.Struct json = Value.Struct.builder()
                 .put("port", Value.of(contents.port()))
+                .put(
+                        "hosts",
+                        new Value.Array(contents.hosts().stream()
+                                .sorted()
+                                .<Value>map(Value::of)
+                                .toList()))
                 .put(
                         "neighbours",
                         new Value.Array(contents.entries().stream()
@@ -121,15 +151,24 @@ public final class NeighbourFile {
                     && port == (port & 0xffff)
                     && json.get("neighbours") instanceof Value.Array(List<Value> entries)) {
                 return new Contents(
-                        (int) port, entries.stream().map(NeighbourFile::decode).toList());
+                        (int) port,
+                        hosts(json),
+                        entries.stream().map(NeighbourFile::decode).toList());
             }
             throw new IllegalArgumentException("port or neighbours is missing or invalid");
         } catch (NoSuchFileException firstStart) {
-            return new Contents(0, List.of());
+            return new Contents(0, Set.of(), List.of());
         } catch (IOException | IbidException | IllegalArgumentException e) {
             log.warn("Cannot read the neighbours in {}; they will be discovered again: {}", file, e.getMessage());
-            return new Contents(0, List.of());
+            return new Contents(0, Set.of(), List.of());
         }
+    }
+
+    /** Release 0.2.0 has stored none. */
+    private static Set<String> hosts(Value.Struct json) {
+        return json.get("hosts") instanceof Value.Array(List<Value> hosts)
+                ? hosts.stream().map(NeighbourFile::text).collect(Collectors.toSet())
+                : Set.of();
     }
 
     private static Entry decode(Value value) {

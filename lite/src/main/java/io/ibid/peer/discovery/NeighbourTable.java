@@ -10,7 +10,9 @@ import io.ibid.peer.discovery.AnnouncementCipher.Readable;
 import io.ibid.peer.discovery.AnnouncementCipher.Unreadable;
 import io.ibid.peer.transport.stream.PeerAddress;
 import java.net.InetAddress;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -48,7 +50,13 @@ public final class NeighbourTable implements Discovery.Client {
     private final ExpiringMap<String, Unreadable> otherCredentials = new ExpiringMap<>(FOREIGN_ANNOUNCEMENTS);
 
     /** The public key of a CA under which this peer announces itself too; null while no neighbour needs that. */
-    private volatile @Nullable SecretKey announcedLegacySecret;
+    private @Nullable SecretKey announcedLegacySecret;
+
+    /** The addresses with which the port may be shown in clear; empty for all. */
+    private Set<String> portHosts = Set.of();
+
+    /** The addresses of the announcements that have withheld the port. */
+    private final Set<String> withheldHosts = new HashSet<>();
 
     /**
      * @param port the TCP port to announce
@@ -63,11 +71,49 @@ public final class NeighbourTable implements Discovery.Client {
     }
 
     @Override
-    public Discovery.Service describe(List<InetAddress> addresses) {
+    public synchronized Discovery.Service describe(List<InetAddress> addresses) {
         hasNetworkChanged.set(true);
         List<InetAddress> announced = addresses.subList(0, ANNOUNCED_ADDRESSES.cap(addresses.size()));
-        return cipher.seal(
+        Discovery.Service service = cipher.seal(
                 new Announcement(membership.self(), membership.syncGroup(), port, announced), announcedLegacySecret);
+        Set<String> hosts = addresses.stream()
+                .map(address -> withoutScope(address.getHostAddress()))
+                .collect(Collectors.toSet());
+        if (portHosts.isEmpty()
+                || addresses.stream().anyMatch(InetAddress::isLoopbackAddress)
+                || !Collections.disjoint(hosts, portHosts)) {
+            return service;
+        }
+        withheldHosts.addAll(hosts);
+        onChange.run();
+        return new Discovery.Service(service.name(), 0, service.attributes());
+    }
+
+    /** The IP addresses by which other machines reach this one. */
+    public static Set<String> hostsOf(List<Discovery.Network> networks) {
+        return networks.stream()
+                .filter(network -> !network.isLoopback())
+                .flatMap(network -> network.addresses().stream())
+                .map(NeighbourTable::withoutScope)
+                .collect(Collectors.toSet());
+    }
+
+    private static String withoutScope(String host) {
+        return host.replaceFirst("%.*", "");
+    }
+
+    /**
+     * An interface with none of these addresses may be on another network, so only members can read the port there. See {@link NeighbourFile#moveTo}.
+     *
+     * @return whether the announcements must be made anew
+     */
+    public synchronized boolean showPortWith(Set<String> hosts) {
+        portHosts = hosts;
+        boolean isOutdated = !Collections.disjoint(hosts, withheldHosts);
+        if (isOutdated) {
+            withheldHosts.clear();
+        }
+        return isOutdated;
     }
 
     /**

@@ -91,4 +91,18 @@ final class NeighbourFileTest {
         hear(1, neighbour(2));
         assertThat(remembered()).containsExactly(neighbour(2));
     }
+
+    @Test
+    void the_port_is_dropped_when_no_address_has_stayed() {
+        Path path = folder.resolve("moving.json");
+        NeighbourFile file = new NeighbourFile(path, DataCipher.NONE);
+        file.update(4040, 0, List.of(), Set.of(), 0);
+        assertThat(file.moveTo(Set.of("10.0.0.1", "10.1.0.1"))).isFalse();
+        assertThat(file.moveTo(Set.of("10.0.0.1"))).isFalse();
+        assertThat(file.moveTo(Set.of())).isFalse();
+        NeighbourFile restarted = new NeighbourFile(path, DataCipher.NONE);
+        assertThat(restarted.port()).isEqualTo(4040);
+        assertThat(restarted.moveTo(Set.of("10.2.0.1"))).isTrue();
+        assertThat(restarted.port()).isZero();
+    }
 }

@@ -13,6 +13,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import javax.crypto.SecretKey;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.Test;
@@ -181,5 +182,39 @@ final class NeighbourTableTest {
             hear(neighbour(i, "10.0.2.1"), TTL_MS);
         }
         assertThat(addresses()).hasSize(1_024).contains("10.0.0.1:4040", "10.0.0.2:4040");
+    }
+
+    @Test
+    void an_unknown_network_is_not_shown_the_port() throws Exception {
+        List<InetAddress> elsewhere = List.of(InetAddress.getByName("10.2.0.1"));
+        assertThat(table.showPortWith(Set.of("10.0.0.1"))).isFalse();
+        assertThat(table.describe(elsewhere).port()).isZero();
+        assertThat(table.showPortWith(Set.of("10.0.0.1", "10.2.0.1"))).isTrue();
+        assertThat(table.describe(elsewhere).port()).isEqualTo(4000);
+    }
+
+    @Test
+    void the_key_of_the_ca_is_used_only_while_a_neighbour_has_no_other_secret() throws Exception {
+        SecretKey ca = secret("a CA");
+        NeighbourTable own = new NeighbourTable(
+                new Membership(peer(0), "shop", 0, Map.of("member", secret("real")), List.of(ca)),
+                4000,
+                () -> nowMs,
+                () -> {});
+        List<InetAddress> addresses = List.of(InetAddress.getLoopbackAddress());
+        assertThat(own.describe(addresses).attributes()).containsOnlyKeys("member");
+
+        Discovery.Service old = service(new Membership(peer(1), "shop", 0, Map.of("login", ca)), "10.0.0.1");
+        own.onAnnounced("eth0", old.name(), old.attributes(), TTL_MS);
+        assertThat(own.followLegacyNeighbours()).isTrue();
+        Discovery.Service both = own.describe(addresses);
+        assertThat(both.attributes()).containsOnlyKeys("member", "login");
+
+        nowMs += TTL_MS;
+        Discovery.Service recent =
+                service(new Membership(peer(2), "shop", 0, Map.of("member", secret("real"), "login", ca)), "10.0.0.2");
+        own.onAnnounced("eth0", recent.name(), recent.attributes(), TTL_MS);
+        assertThat(own.followLegacyNeighbours()).isTrue();
+        assertThat(own.describe(addresses).attributes()).containsOnlyKeys("member");
     }
 }

@@ -1282,6 +1282,7 @@ components:
         certificate: {type: string, description: 'The credential for other devices, as PEM. A peer issues none.'}
         grant: {type: string, format: byte, description: The identity and permissions that belong to the certificate.}
         caCertificates: {type: array, items: {type: string}, description: 'The authorities that the device should trust, as PEM.'}
+        discoverySecrets: {type: array, items: {type: string}, description: 'For each authority, the secret by which its devices find each other, as base64.'}
         revocations: {type: array, items: {type: string, format: byte}, description: 'The signed revocations, newest first. Empty if `revocationsDigest` matches.'}
         requiresCredentials: {type: boolean, description: 'Whether the server has a provider, so that no peer may sync without a credential.'}
     LoginFailure:

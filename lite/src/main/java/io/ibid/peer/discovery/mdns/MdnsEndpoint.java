@@ -5,6 +5,7 @@ import io.ibid.peer.discovery.Discovery;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.channels.Selector;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
@@ -79,9 +80,14 @@ final class MdnsEndpoint {
         }
     }
 
-    /** Withdraws the service, through the sockets of {@code sender}: after a change of address only the successor's can send. */
+    /**
+     * Withdraws the service, through the sockets of {@code sender}: after a change of address only the successor's can send. If no address has
+     * stayed, the service is left to expire, because a goodbye would tell the new network who this device was on the old one.
+     */
     void close(MdnsEndpoint sender) {
-        sender.multicast(records.goodbye());
+        if (!Collections.disjoint(local.addresses(), sender.local.addresses())) {
+            sender.multicast(records.goodbye());
+        }
         sockets.forEach(MdnsSocket::close);
     }
 }

@@ -31,6 +31,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -166,6 +167,7 @@ final class Lan {
         } else {
             startReconciler();
             activate(new Plan(membership(), allowed, port, announces));
+            followAddresses();
         }
         publish(LISTED, allowed == null ? List.of() : listedPeers());
         publishNeighbours();
@@ -255,15 +257,35 @@ final class Lan {
             return;
         }
         close(before);
+        open(plan, () -> new NeighbourFile(setup.neighbourFile(), setup.cipher()));
+    }
+
+    /** A port that this peer has picked does not move with it to another network. */
+    private void followAddresses() {
+        if (!(phase instanceof Discovering discovering) || discovering.plan().port() != 0) {
+            return;
+        }
+        if (discovering
+                .file()
+                .moveTo(NeighbourTable.hostsOf(discovering.discovery().networks()))) {
+            close(discovering);
+            open(discovering.plan(), discovering::file);
+        } else if (discovering.table().showPortWith(discovering.file().hosts())) {
+            discovering.discovery().restart();
+        }
+    }
+
+    private void open(Plan plan, Supplier<NeighbourFile> file) {
         try {
-            phase = plan.announces() ? startDiscovery(plan) : new Listening(plan, listen(plan, plan.port()));
+            phase = plan.announces()
+                    ? startDiscovery(plan, file.get())
+                    : new Listening(plan, listen(plan, plan.port()));
         } catch (IOException | IbidException e) {
             phase = new Failed(String.valueOf(e.getMessage()));
         }
     }
 
-    private Discovering startDiscovery(Plan plan) throws IOException {
-        NeighbourFile file = new NeighbourFile(setup.neighbourFile(), setup.cipher());
+    private Discovering startDiscovery(Plan plan, NeighbourFile file) throws IOException {
         Transport.Listener listener = plan.port() == 0 ? listenAgain(plan, file.port()) : listen(plan, plan.port());
         try {
             NeighbourTable table = new NeighbourTable(
@@ -271,6 +293,9 @@ final class Lan {
                     listener.address().port(),
                     () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
                     this::wakeUp);
+            if (plan.port() == 0) {
+                table.showPortWith(file.hosts());
+            }
             return new Discovering(plan, listener, setup.platform().start(plan.interfaces(), table), table, file);
         } catch (IOException | RuntimeException e) {
             listener.close();
@@ -326,9 +351,12 @@ final class Lan {
         publish(HEARD, heard.stream().map(Lan::candidate).toList());
         Set<PeerKey> heardPeers = heard.stream().map(Neighbour::peer).collect(Collectors.toSet());
         Set<PeerKey> departed = table.peersInOtherSyncGroups();
+        // The addresses that a device dials unasked would identify it on another network.
+        List<Neighbour> remembered =
+                transport.isPrivacyStrict() ? List.of() : discovering.file().neighbours(syncGroup);
         publish(
                 REMEMBERED,
-                discovering.file().neighbours(syncGroup).stream()
+                remembered.stream()
                         .filter(neighbour ->
                                 !heardPeers.contains(neighbour.peer()) && !departed.contains(neighbour.peer()))
                         .map(Lan::candidate)

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,5 +69,30 @@ class AuthoritiesTest {
 
         PeerCredential borrowed = before.current().issue(newDevice(), Grant.UNRESTRICTED, null, genuine);
         assertThatThrownBy(() -> verifier.verify(borrowed.certificate())).hasMessageContaining("another peer");
+    }
+
+    @Test
+    void logins_have_the_discovery_secret_of_each_ca_that_they_trust() throws Exception {
+        PeerCredential overlap = login(during);
+        assertThat(overlap.discoverySecrets())
+                .containsExactly(login(before).discoverySecret(), login(after).discoverySecret())
+                .doesNotHaveDuplicates()
+                .doesNotContainAnyElementsOf(overlap.legacySecrets());
+        assertThat(overlap.successor().discoverySecrets())
+                .isEqualTo(login(after).discoverySecrets());
+    }
+
+    @Test
+    void a_malformed_discovery_secret_is_named() throws Exception {
+        PeerCredential issued = login(before);
+        PeerCredential released = new PeerCredential(issued.certificate(), issued.grant(), issued.authority());
+        assertThat(PeerCredential.read(released.addTo(Value.Struct.builder()).build()))
+                .isEqualTo(released);
+        for (Value secret : List.of(Value.of(1), Value.of("!"), Value.of(""), Value.of("c2hvcnQ="))) {
+            Value.Struct fields = released.addTo(Value.Struct.builder())
+                    .put("discoverySecrets", new Value.Array(List.of(secret)))
+                    .build();
+            assertThatThrownBy(() -> PeerCredential.read(fields)).hasMessageContaining("discoverySecrets must hold");
+        }
     }
 }
