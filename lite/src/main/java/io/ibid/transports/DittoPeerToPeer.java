@@ -9,7 +9,7 @@ public final class DittoPeerToPeer {
     private DittoLanConfig lan = new DittoLanConfig();
     private DittoWifiAwareConfig wifiAware = new DittoWifiAwareConfig();
 
-    /** Kept, without effect. */
+    /** Needs a driver: that of {@code ibid-android}, {@code ibid-bluez} or the application. */
     public DittoBluetoothLeConfig getBluetoothLe() {
         return bluetoothLe;
     }
@@ -29,7 +29,7 @@ public final class DittoPeerToPeer {
         this.lan = Objects.requireNonNull(lan, "lan");
     }
 
-    /** Kept, without effect. */
+    /** Needs {@code ibid-android}. */
     public DittoWifiAwareConfig getWifiAware() {
         return wifiAware;
     }

@@ -22,7 +22,7 @@ class LoginDiagnosisTest extends LoginFixture {
 
     /** The token {@code right} may read and write cars, and nothing else. */
     @Override
-    String authenticate(String token) {
+    protected String authenticate(String token) {
         return """
                 {"authenticated": %s, "userID": "ann", "expirationSeconds": %s, "permissions": {
                   "read": {"everything": false, "queriesByCollection": {"cars": ["true"]}},

@@ -21,23 +21,23 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A scenario with a running server, whose login webhook is the test. */
-abstract class LoginFixture {
-    static final String PROVIDER = "shops";
+public abstract class LoginFixture {
+    protected static final String PROVIDER = "shops";
 
     final Fixture fixture = new Fixture();
-    Member server;
-    String url;
+    protected Member server;
+    protected String url;
 
     @TempDir
-    Path folder;
+    protected Path folder;
 
     private HttpServer webhook;
 
     /** Returns the body of the webhook's response. Called on the webhook's thread. */
-    abstract String authenticate(String token);
+    protected abstract String authenticate(String token);
 
     @BeforeEach
-    void start() throws IOException {
+    protected void start() throws IOException {
         webhook = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         webhook.createContext("/", this::respond);
         webhook.start();
@@ -62,7 +62,7 @@ abstract class LoginFixture {
     }
 
     @AfterEach
-    void close() throws Exception {
+    protected void close() throws Exception {
         fixture.close();
         webhook.stop(0);
     }

@@ -22,7 +22,7 @@ class ShopPathsTest extends LoginFixture {
 
     /** The token lists the user's shops. Everybody may read the menu. */
     @Override
-    String authenticate(String shops) {
+    protected String authenticate(String shops) {
         return """
                 {"authenticated": true, "userID": "ann", "expirationSeconds": 3600, "permissions": {
                   "read": {"queriesByCollection": {"orders": ["_id.shop IN [%1$s]"], "menu": ["true"]}},

@@ -4,6 +4,7 @@ import io.ibid.Ditto;
 import io.ibid.DittoAsyncCancellable;
 import io.ibid.DittoConditionSource;
 import io.ibid.DittoConfig;
+import io.ibid.DittoConnectionRequestAuthorization;
 import io.ibid.DittoFactory;
 import io.ibid.DittoTransportCondition;
 import io.ibid.DittoTransportConditionEvent;
@@ -15,7 +16,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** Applications on simulated radios, along one line. A radio reaches 15 metres. */
 final class Cabin implements AutoCloseable {
@@ -41,6 +44,28 @@ final class Cabin implements AutoCloseable {
 
         void order(String id) {
             ditto.store.execute("INSERT INTO orders DOCUMENTS ({'_id': :id})", Map.of("id", id));
+        }
+
+        /** One transaction of orders that do not compress. */
+        void orderAtOnce(int count, int bytesEach) {
+            Random random = new Random(1);
+            List<Map<String, ?>> orders = new ArrayList<>();
+            for (int id = 0; id < count; id++) {
+                byte[] note = new byte[bytesEach];
+                random.nextBytes(note);
+                orders.add(Map.of("_id", id, "note", note));
+            }
+            ditto.store.execute("INSERT INTO orders DOCUMENTS (:orders)", Map.of("orders", orders));
+        }
+
+        /** Counts from now on. */
+        AtomicInteger countConnections() {
+            AtomicInteger count = new AtomicInteger();
+            ditto.getPresence().setConnectionRequestHandler(request -> {
+                count.incrementAndGet();
+                return DittoConnectionRequestAuthorization.ALLOW;
+            });
+            return count;
         }
 
         void send(String id, Tablet receiver) {

@@ -2,17 +2,19 @@ package io.ibid.peer.radio;
 
 import io.ibid.peer.threshold.RadioThreshold;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /** Sorts what a radio hears: queues the advertisements of neighbours for the loop, and only counts those of strangers. Thread-safe. */
 final class Advertisements {
     record Heard(int prefix, String handle, int rssi) {}
 
     private final RadioTokens tokens;
-    private final Map<String, Heard> queued = new LinkedHashMap<>();
+    private final TokenOrigins origins = new TokenOrigins();
+    private final Set<Heard> queued = new LinkedHashSet<>();
     private final Map<String, Long> strangersHeardMs = new HashMap<>();
 
     Advertisements(RadioTokens tokens) {
@@ -28,21 +30,26 @@ final class Advertisements {
             }
             return false;
         }
+        String origin = origins.handleToDial(token, prefix.getAsInt(), handle, nowMs);
         boolean isFirst = queued.isEmpty();
         if (!RadioThreshold.RADIO_QUEUED_SIGHTINGS.isReachedBy(queued.size())) {
-            queued.put(handle, new Heard(prefix.getAsInt(), handle, rssi));
+            queued.add(new Heard(prefix.getAsInt(), origin, rssi));
         }
         return isFirst;
     }
 
+    synchronized void onDialFailed(int prefix) {
+        origins.onDialFailed(prefix);
+    }
+
     synchronized List<Heard> drain() {
-        List<Heard> all = List.copyOf(queued.values());
+        List<Heard> all = List.copyOf(queued);
         queued.clear();
         return all;
     }
 
     synchronized int strangers(long nowMs) {
-        strangersHeardMs.values().removeIf(heardMs -> RadioThreshold.RADIO_STRANGER_MS.isReachedBy(nowMs - heardMs));
+        strangersHeardMs.values().removeIf(heardMs -> RadioThreshold.RADIO_ADDRESS_MS.isReachedBy(nowMs - heardMs));
         return strangersHeardMs.size();
     }
 }

@@ -87,11 +87,25 @@ final class DriverThread {
         CompletableFuture<DittoByteStream> outcome = new CompletableFuture<>();
         nextDial.set(new Dial(handle, outcome));
         wakeUps.release();
-        return outcome.orTimeout(RadioThreshold.RADIO_DIAL_MS.startTimer(), TimeUnit.MILLISECONDS);
+        if (closing.getCount() == 0) {
+            failWaitingDial();
+        }
+        Watchdog timeout =
+                new Watchdog(RadioThreshold.RADIO_DIAL_MS, () -> outcome.completeExceptionally(new TimeoutException()));
+        var unused = outcome.whenComplete((stream, failure) -> timeout.close());
+        return outcome;
+    }
+
+    private void failWaitingDial() {
+        Dial dial = nextDial.getAndSet(null);
+        if (dial != null) {
+            dial.outcome().completeExceptionally(new IOException("the radio is closed"));
+        }
     }
 
     void close() {
         closing.countDown();
+        failWaitingDial();
         wakeUps.release();
     }
 
@@ -105,7 +119,12 @@ final class DriverThread {
             boolean unused = adapterFreed.await(RadioThreshold.RADIO_CALL_MS.value(), TimeUnit.MILLISECONDS);
             long backoffMs = 0;
             while (!closing.await(backoffMs, TimeUnit.MILLISECONDS)) {
+                long openedNs = System.nanoTime();
                 new Attempt().run();
+                if (RadioThreshold.RADIO_REOPEN_MS.isReachedBy(
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNs))) {
+                    backoffMs = 0;
+                }
                 backoffMs = RadioThreshold.RADIO_REOPEN_MS.cap(Math.max(FIRST_BACKOFF_MS, 2 * backoffMs));
             }
         } catch (InterruptedException e) {
@@ -128,10 +147,7 @@ final class DriverThread {
                 fail(NetworkErrors.describe(failed));
             }
             boolean unused = Thread.interrupted(); // by the timeout of a call
-            Dial dial = nextDial.getAndSet(null);
-            if (dial != null) {
-                dial.outcome().completeExceptionally(new IOException("the radio is closed"));
-            }
+            failWaitingDial();
         }
 
         private void drive(DittoRadio radio) throws InterruptedException {
@@ -170,7 +186,7 @@ final class DriverThread {
         }
 
         private void awaitChange(OptionalLong alternationNs) throws InterruptedException {
-            if (alternationNs.isEmpty()) {
+            if (!alternationNs.isPresent()) {
                 wakeUps.acquire();
             } else if (!wakeUps.tryAcquire(alternationNs.getAsLong() - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 RadioThreshold.RADIO_ALTERNATION_MS.expired();
@@ -240,7 +256,6 @@ final class DriverThread {
         dialling.start();
         var unused = dial.outcome().whenComplete((stream, failure) -> {
             if (failure instanceof TimeoutException) {
-                RadioThreshold.RADIO_DIAL_MS.expired();
                 dialling.interrupt();
             }
         });

@@ -139,7 +139,9 @@ final class OpenRadio {
             onDialFailed(
                     address,
                     failure.kind() == ConnectionFailure.Kind.ABANDONED
-                            ? pipe.broken().failure()
+                            ? new ConnectionFailure(
+                                    ConnectionFailure.Kind.NO_RESPONSE,
+                                    pipe.broken().failure().text())
                             : failure,
                     dialler);
         }
@@ -154,8 +156,13 @@ final class OpenRadio {
 
     private void onDialFailed(String address, ConnectionFailure failure, Links.Dialler dialler) {
         failedDial = new FailedDial(address, failure);
+        advertisements.onDialFailed(prefixIn(address));
         context.loop().execute(() -> dialler.failed(failure));
         onChange.run();
+    }
+
+    private static int prefixIn(String address) {
+        return Integer.parseInt(address.substring(address.indexOf(':') + 1), 16);
     }
 
     /** Loop only. */

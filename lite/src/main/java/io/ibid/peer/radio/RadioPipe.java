@@ -93,7 +93,7 @@ final class RadioPipe implements MessagePipe {
 
     ConnectionException broken() {
         return new ConnectionException(
-                ConnectionFailure.Kind.NO_RESPONSE,
+                ConnectionFailure.Kind.ABANDONED,
                 "the " + kind.title() + " link broke; the device may be out of range");
     }
 

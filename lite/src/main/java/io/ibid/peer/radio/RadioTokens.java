@@ -32,8 +32,8 @@ final class RadioTokens {
 
     RadioTokens(Membership membership) {
         this.ownPrefix = RadioScheduler.prefixOf(membership.self());
-        this.advertised = derive(List.copyOf(membership.secrets().values()), membership);
-        this.recognized = derive(List.copyOf(membership.secrets().values()), membership);
+        this.advertised = derive(membership.radioSecrets(), membership);
+        this.recognized = derive(membership.recognizedSecrets(), membership);
     }
 
     private static List<Keys> derive(List<SecretKey> secrets, Membership membership) {

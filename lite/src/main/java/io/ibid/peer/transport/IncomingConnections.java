@@ -88,6 +88,11 @@ final class IncomingConnections {
                 acceptor));
     }
 
+    void acceptRadio(MessagePipe pipe, Transport.Acceptor acceptor) {
+        startInBackground(new Incoming(
+                pipe.transport(), pipe.remoteAddress(), pipe::close, () -> authenticator.acceptRadio(pipe), acceptor));
+    }
+
     /** A TLS handshake runs on a thread of its own, since the caller must accept or read further. */
     private void startInBackground(Incoming incoming) {
         if (PENDING_HANDSHAKES.observe(!handshakes.tryAcquire())) {

@@ -246,12 +246,12 @@ public final class Transport implements Links, AutoCloseable {
     /** Authenticates a stream that a radio has dialled, and starts its link. Blocks. */
     public void dialRadio(MessagePipe pipe, Dialler dialler) throws IOException {
         authenticator.requireCredential(false);
-        start(authenticator.authenticate(pipe, true), true, dialler);
+        start(authenticator.dialRadio(pipe, pipe.remoteAddress()), true, dialler);
     }
 
     /** Takes over a stream that a radio has accepted. Does not block. */
     public void attachRadio(MessagePipe pipe, Acceptor acceptor) {
-        incoming.accept(pipe, acceptor);
+        incoming.acceptRadio(pipe, acceptor);
     }
 
     /** Takes over a connection of a port that {@link #listenRaw} has opened. Does not block. */

@@ -1,0 +1,39 @@
+package io.ibid.peer.radio;
+
+import io.ibid.peer.threshold.RadioThreshold;
+import java.nio.ByteBuffer;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * Remembers the address from which each token was first heard. A stranger can repeat a neighbour's token from ever new addresses, and would
+ * attract nearly all dials. So the origin gets the first dial. The origin may itself be a stranger, or an address that the neighbour has
+ * given up, so after a failure the other addresses get every second dial. Not thread-safe.
+ */
+final class TokenOrigins {
+    private record Origin(int prefix, String handle, long heardMs, boolean hasTurn) {}
+
+    /** By token; the one heard longest ago comes first. */
+    private final Map<ByteBuffer, Origin> origins = new LinkedHashMap<>();
+
+    String handleToDial(byte[] token, int prefix, String handle, long nowMs) {
+        ByteBuffer key = ByteBuffer.wrap(token.clone());
+        Origin origin = origins.remove(key);
+        if (origin != null && origin.handle().equals(handle)) {
+            origin = new Origin(prefix, handle, nowMs, origin.hasTurn());
+        } else if (origin == null || RadioThreshold.RADIO_ADDRESS_MS.isReachedBy(nowMs - origin.heardMs())) {
+            origin = new Origin(prefix, handle, nowMs, true);
+        }
+        if (RadioThreshold.RADIO_TOKEN_ORIGINS.isReachedBy(origins.size())) {
+            origins.remove(origins.keySet().iterator().next());
+        }
+        origins.put(key, origin);
+        return origin.hasTurn() ? origin.handle() : handle;
+    }
+
+    void onDialFailed(int prefix) {
+        origins.replaceAll((token, origin) -> origin.prefix() == prefix
+                ? new Origin(prefix, origin.handle(), origin.heardMs(), !origin.hasTurn())
+                : origin);
+    }
+}
