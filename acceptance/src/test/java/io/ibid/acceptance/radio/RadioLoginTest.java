@@ -6,10 +6,13 @@ import io.ibid.DittoAttachment;
 import io.ibid.DittoAttachmentFetchResult;
 import io.ibid.DittoAttachmentToken;
 import io.ibid.DittoConfig;
+import io.ibid.acceptance.mesh.Fixture;
 import io.ibid.acceptance.mesh.LoginFixture;
 import io.ibid.acceptance.radio.Cabin.Tablet;
 import io.ibid.bench.links.Shape;
 import io.ibid.bench.links.ShapingRelay;
+import io.ibid.cli.client.ApiClient;
+import io.ibid.core.value.Value;
 import io.ibid.testbed.radio.SimulatedAir;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
@@ -144,6 +147,39 @@ final class RadioLoginTest extends LoginFixture {
         logIn(gateway, "1, 2");
         awaitAtServer(3);
         other.await(Cabin.ORDERS, 2);
+    }
+
+    @Test
+    void a_revocation_holds_on_a_resumed_session() throws Exception {
+        Tablet gateway = logIn(tablet("gateway", 0, url), "1, 2").start();
+        Tablet stolen = logIn(atGate("stolen", 10), "1");
+        gateWifi.close();
+        stolen.start().rows(order(1, "tea"));
+        awaitAtServer(1);
+        // Whichever side dials has a ticket once it has dialled before.
+        for (int i = 0; i < 3; i++) {
+            stolen.adapter().cutLinks();
+            stolen.rows(order(1, "water " + i));
+            awaitAtServer(2 + i);
+        }
+        stolen.adapter().moveTo(100, 0);
+        gateway.awaitLinks("bluetooth", 0);
+        try (ApiClient api = new ApiClient(url, null, Fixture.KEY)) {
+            api.call(
+                    "POST",
+                    "auth/revocations",
+                    Value.Struct.builder()
+                            .put("filter", Value.of("userID = '1'"))
+                            .build());
+        }
+        gateway.await("SELECT * FROM system:revocations", 1);
+        gateway.rows(order(1, "coffee"));
+
+        stolen.adapter().moveTo(10, 0);
+        Wait.until(
+                () -> gateway.rows("SELECT * FROM system:sync_diagnosis").toString(),
+                findings -> findings.contains("login_revoked"));
+        assertThat(stolen.rows(Cabin.ORDERS + " WHERE _id.item = 'coffee'")).isEmpty();
     }
 
     @Test

@@ -7,10 +7,31 @@ import org.jspecify.annotations.Nullable;
 /** A public method that only some runtimes have, and that throws no checked exception. */
 record OptionalMethod(Method method) {
     static @Nullable OptionalMethod find(String type, String name, Class<?>... parameters) {
+        return find(OptionalMethod.class.getClassLoader(), type, name, parameters);
+    }
+
+    private static @Nullable OptionalMethod find(ClassLoader loader, String type, String name, Class<?>... parameters) {
         try {
-            return new OptionalMethod(Class.forName(type).getMethod(name, parameters));
+            return new OptionalMethod(Class.forName(type, true, loader).getMethod(name, parameters));
         } catch (ReflectiveOperationException absent) {
             return null;
+        }
+    }
+
+    /**
+     * Calls a setter of the class {@code Conscrypt}, if the socket or engine is from a Conscrypt outside the system that has it. Such a provider, as
+     * an app or Google Play installs it, may ignore the newer fields of {@code SSLParameters}.
+     */
+    static <T> void tellConscrypt(String setter, Class<T> type, T connection, String[] values) {
+        String name = connection.getClass().getName();
+        String prefix = name.substring(0, name.lastIndexOf('.') + 1);
+        if (!prefix.endsWith("org.conscrypt.") || prefix.startsWith("com.android.")) {
+            return;
+        }
+        OptionalMethod method =
+                find(connection.getClass().getClassLoader(), prefix + "Conscrypt", setter, type, String[].class);
+        if (method != null) {
+            method.call(null, connection, values);
         }
     }
 

@@ -34,13 +34,8 @@ public final class SlimTls {
             SET_GROUPS.call(parameters, (Object) GROUPS);
         }
         socket.setSSLParameters(parameters);
-        if (socket.getClass().getName().startsWith("org.conscrypt.")) { // its post-quantum key shares take 2.3 kB
-            OptionalMethod setGroups =
-                    OptionalMethod.find("org.conscrypt.Conscrypt", "setNamedGroups", SSLSocket.class, String[].class);
-            if (setGroups != null) {
-                setGroups.call(null, socket, GROUPS);
-            }
-        }
+        // Conscrypt's post-quantum key shares would take over 2 kB.
+        OptionalMethod.tellConscrypt("setNamedGroups", SSLSocket.class, socket, GROUPS);
     }
 
     /** JDK 17 has no other way to choose for one connection. */

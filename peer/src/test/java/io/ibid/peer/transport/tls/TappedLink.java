@@ -110,8 +110,8 @@ record TappedLink(End dialler, End listener) {
                 if (damagedAt >= sent.size() && damagedAt < sent.size() + length) {
                     piece[damagedAt - sent.size()] ^= 1;
                 }
-                sent.write(piece);
                 socket.getOutputStream().write(piece);
+                sent.write(piece);
             }
         };
         try {
