@@ -168,8 +168,9 @@ final class DriverThread {
                     runInTime(() -> radio.scan(mode));
                     applied = mode;
                 }
-                if (dial != null && nextDial.compareAndSet(dial, null)) {
-                    startDial(radio, dial);
+                if (dial != null && nextDial.compareAndSet(dial, null) && !tryStartDial(radio, dial)) {
+                    fail("a dial has ignored its timeout"); // closing the radio should end it
+                    return;
                 }
                 awaitChange(alternationNs);
             }
@@ -247,10 +248,10 @@ final class DriverThread {
         }
     }
 
-    private void startDial(DittoRadio radio, Dial dial) {
+    private boolean tryStartDial(DittoRadio radio, Dial dial) {
         if (!isDialling.compareAndSet(false, true)) {
             dial.outcome().completeExceptionally(new IOException("the driver has not returned from an earlier dial"));
-            return;
+            return false;
         }
         Thread dialling = Threads.daemon("ibid-dial-" + kind.transport(), () -> connect(radio, dial));
         dialling.start();
@@ -259,6 +260,7 @@ final class DriverThread {
                 dialling.interrupt();
             }
         });
+        return true;
     }
 
     private void connect(DittoRadio radio, Dial dial) {

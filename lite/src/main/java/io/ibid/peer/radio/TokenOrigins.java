@@ -11,7 +11,16 @@ import java.util.Map;
  * given up, so after a failure the other addresses get every second dial. Not thread-safe.
  */
 final class TokenOrigins {
-    private record Origin(int prefix, String handle, long heardMs, boolean hasTurn) {}
+    private static final long NEVER = Long.MAX_VALUE;
+
+    /** @param missedSinceMs since when only other addresses have been heard with the token */
+    private record Origin(int prefix, String handle, long heardMs, long missedSinceMs, boolean hasTurn) {
+        boolean isGone(long nowMs) {
+            return RadioThreshold.RADIO_ADDRESS_MS.isReachedBy(nowMs - heardMs)
+                    || (missedSinceMs != NEVER
+                            && RadioThreshold.RADIO_MISSED_ORIGIN_MS.isReachedBy(nowMs - missedSinceMs));
+        }
+    }
 
     /** By token; the one heard longest ago comes first. */
     private final Map<ByteBuffer, Origin> origins = new LinkedHashMap<>();
@@ -20,9 +29,11 @@ final class TokenOrigins {
         ByteBuffer key = ByteBuffer.wrap(token.clone());
         Origin origin = origins.remove(key);
         if (origin != null && origin.handle().equals(handle)) {
-            origin = new Origin(prefix, handle, nowMs, origin.hasTurn());
-        } else if (origin == null || RadioThreshold.RADIO_ADDRESS_MS.isReachedBy(nowMs - origin.heardMs())) {
-            origin = new Origin(prefix, handle, nowMs, true);
+            origin = new Origin(prefix, handle, nowMs, NEVER, origin.hasTurn());
+        } else if (origin == null || origin.isGone(nowMs)) {
+            origin = new Origin(prefix, handle, nowMs, NEVER, true);
+        } else if (origin.missedSinceMs() == NEVER) {
+            origin = new Origin(prefix, origin.handle(), origin.heardMs(), nowMs, origin.hasTurn());
         }
         if (RadioThreshold.RADIO_TOKEN_ORIGINS.isReachedBy(origins.size())) {
             origins.remove(origins.keySet().iterator().next());
@@ -33,7 +44,7 @@ final class TokenOrigins {
 
     void onDialFailed(int prefix) {
         origins.replaceAll((token, origin) -> origin.prefix() == prefix
-                ? new Origin(prefix, origin.handle(), origin.heardMs(), !origin.hasTurn())
+                ? new Origin(prefix, origin.handle(), origin.heardMs(), origin.missedSinceMs(), !origin.hasTurn())
                 : origin);
     }
 }

@@ -19,6 +19,8 @@ public enum RadioThreshold implements Threshold {
     RADIO_QUEUED_SIGHTINGS(Range.limit(256)),
     /** Tokens whose first address is remembered; those heard longest ago are dropped. */
     RADIO_TOKEN_ORIGINS(Range.limit(512)),
+    /** Time for which a token is heard only from other addresses, before its origin counts as an address that was given up. */
+    RADIO_MISSED_ORIGIN_MS(Range.limit(3_000)),
     /** Addresses of strangers that are counted. */
     RADIO_STRANGERS(Range.limit(64)),
     /** Time after its last advertisement for which an address counts as a stranger, or as the origin of a token. */

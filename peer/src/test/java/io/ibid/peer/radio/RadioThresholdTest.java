@@ -133,6 +133,9 @@ final class RadioThresholdTest {
         origins.onDialFailed(7);
         assertThat(origins.handleToDial(token, 7, "copy", 3)).isEqualTo("origin");
         assertThat(origins.handleToDial(token, 7, "new address", 60_000)).isEqualTo("new address");
+        assertThat(origins.handleToDial(token, 7, "next address", 70_000)).isEqualTo("new address");
+        assertThat(origins.handleToDial(token, 7, "next address", 72_999)).isEqualTo("new address");
+        assertThat(origins.handleToDial(token, 7, "next address", 73_000)).isEqualTo("next address");
     }
 
     private void anUnprovenStreamIsDisplaced() throws IOException {
@@ -159,6 +162,10 @@ final class RadioThresholdTest {
         await("by login");
         Wait.untilAsserted(
                 () -> assertThatThrownBy(thread.dial("second")::join).hasMessageContaining("an earlier dial"));
+        await("a dial has ignored its timeout");
+        await("radio closed");
+        thread.scan(DittoRadio.ScanMode.CONTINUOUS);
+        await("scan CONTINUOUS");
         radio.release.release();
         await("late closed");
         thread.close();
