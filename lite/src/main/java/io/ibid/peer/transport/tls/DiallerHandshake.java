@@ -21,7 +21,7 @@ final class DiallerHandshake extends Handshake {
         TlsContext kept = sessions == null ? null : sessions.take(carrier.remote());
         this.sessions = sessions;
         this.context = kept == null ? own.diallerContext() : kept;
-        this.responder = new ChallengeResponder(input, plain.getOutputStream(), own::secrets);
+        this.responder = new ChallengeResponder(input, output, own::secrets);
     }
 
     @Override

@@ -39,13 +39,16 @@ abstract sealed class Handshake permits DiallerHandshake, ListenerHandshake {
     final Carrier carrier;
     final Credentials own;
     final InputStream input;
+    final OutputStream output;
     private final InflowMeter meter = new InflowMeter();
 
     Handshake(Socket plain, Carrier carrier, Credentials own) throws IOException {
         this.plain = plain;
         this.carrier = carrier;
         this.own = own;
-        this.input = meter.counting(plain.getInputStream());
+        this.input =
+                meter.counting(carrier.isRadio() ? Interruptions.of(plain.getInputStream()) : plain.getInputStream());
+        this.output = carrier.isRadio() ? Interruptions.of(plain.getOutputStream()) : plain.getOutputStream();
     }
 
     abstract Tls.Secured shakeHands() throws IOException;

@@ -71,7 +71,7 @@ final class ListenerHandshake extends Handshake {
         }
         if (hello[0] != ClientHello.HANDSHAKE_RECORD) {
             // The alert tells a peer without TLS what it lacks. Conscrypt would send none.
-            plain.getOutputStream().write(UNEXPECTED_MESSAGE_ALERT);
+            output.write(UNEXPECTED_MESSAGE_ALERT);
             throw new SSLException("the first bytes are not a TLS handshake");
         }
         return offer;
@@ -80,7 +80,7 @@ final class ListenerHandshake extends Handshake {
     private Tls.Secured challenge() throws IOException {
         Challenge.Secret asked = secretToAsk();
         Challenge challenge = Challenge.create(asked, hello);
-        plain.getOutputStream().write(challenge.encode());
+        output.write(challenge.encode());
         if (!challenge.readResponse(input, own.acceptedSecrets(asked, carrier))) {
             throw deny(otherCredential());
         }
@@ -136,13 +136,13 @@ final class ListenerHandshake extends Handshake {
 
     private Tls.Secured respond(TlsContext context) throws IOException {
         InputStream whole = new SequenceInputStream(new ByteArrayInputStream(hello), input);
-        LayeredSocket below = new LayeredSocket(plain, whole, plain.getOutputStream());
+        LayeredSocket below = new LayeredSocket(plain, whole, output);
         return complete(
                 context, newSocket(context, below, false, loginProtocol == null ? List.of() : List.of(loginProtocol)));
     }
 
     private ConnectionException deny(ConnectionException reason) throws IOException {
-        plain.getOutputStream().write(Challenge.denial());
+        output.write(Challenge.denial());
         awaitRemoteClose();
         return reason;
     }

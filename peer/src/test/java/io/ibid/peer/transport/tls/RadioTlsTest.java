@@ -13,8 +13,12 @@ import io.ibid.core.threshold.TransportThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.peer.transport.MockIdentityService;
 import io.ibid.peer.transport.OnConscrypt;
+import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.tls.TappedLink.Device;
 import io.ibid.testkit.Wait;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -24,12 +28,14 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The cost of a radio link's handshake, and what holds when it resumes a session. */
 @Tag("slow")
@@ -148,6 +154,32 @@ class RadioTlsTest {
                             .userId())
                     .isEqualTo("anna");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_session_outlasts_a_link_that_breaks(boolean diallerHasConscrypt) throws Exception {
+        useConscrypt(diallerHasConscrypt);
+        try (ServerSocket port = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket near = new Socket(port.getInetAddress(), port.getLocalPort());
+                Socket far = port.accept()) {
+            FutureTask<Tls.Secured> dialling =
+                    new FutureTask<>(() -> dialler.tls.secure(near, true, dialler.identity, RADIO));
+            new Thread(dialling).start();
+            Wait.until(() -> far.getInputStream().available() > 0);
+            useConscrypt(false);
+            Socket accepted =
+                    listener.tls.secure(far, false, listener.identity, RADIO).socket();
+            Socket dialled = dialling.get().socket();
+            List<InputStream> inputs = List.of(dialled.getInputStream(), accepted.getInputStream());
+            List<OutputStream> outputs = List.of(dialled.getOutputStream(), accepted.getOutputStream());
+            accepted.getOutputStream().write(1);
+            assertThat(dialled.getInputStream().read()).isOne();
+            List.of(near, far).forEach(NetworkErrors::closeOrWarn);
+            inputs.forEach(input -> assertThatThrownBy(input::read).isInstanceOf(IOException.class));
+            outputs.forEach(output -> assertThatThrownBy(() -> output.write(1)).isInstanceOf(IOException.class));
+        }
+        assertThat(dial(dialler, diallerHasConscrypt, listener, false).bytes()).isLessThan(RESUMED_BYTES_MAX);
     }
 
     @Test
