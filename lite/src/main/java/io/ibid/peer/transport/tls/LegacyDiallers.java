@@ -7,6 +7,7 @@ import java.security.PublicKey;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The hosts from which a peer of release 0.1.0 or 0.2.0 is about to dial again. Such a peer cannot respond to a {@link Challenge}, and with
@@ -14,25 +15,29 @@ import java.util.concurrent.TimeUnit;
  * shared key with its own certificate. Its host is then shown the real certificate, until that peer has connected. Thread-safe.
  */
 final class LegacyDiallers {
-    private record Dialler(String host, PublicKey key) {}
+    /** @param host null for any: the peer has come from two in a row, as it does behind a pool of proxies */
+    private record Expected(@Nullable String host, long provenAtNs) {}
 
-    /** By {@link System#nanoTime}, the oldest first. */
-    private final Map<Dialler, Long> provenAtNs = new LinkedHashMap<>();
+    /** The oldest first. */
+    private final Map<PublicKey, Expected> byKey = new LinkedHashMap<>();
 
     synchronized void expect(String host, PublicKey key) {
-        provenAtNs.put(new Dialler(host, key), System.nanoTime());
-        if (EXPECTED_DIALLERS.isExceededBy(provenAtNs.size())) {
-            provenAtNs.remove(provenAtNs.keySet().iterator().next());
+        Expected before = byKey.remove(key);
+        byKey.put(key, new Expected(before == null || host.equals(before.host()) ? host : null, System.nanoTime()));
+        if (EXPECTED_DIALLERS.isExceededBy(byKey.size())) {
+            byKey.remove(byKey.keySet().iterator().next());
         }
     }
 
     synchronized boolean isExpected(String host) {
         long nowNs = System.nanoTime();
-        provenAtNs.values().removeIf(ns -> EXPECTED_DIALLER_MS.isExceededBy(TimeUnit.NANOSECONDS.toMillis(nowNs - ns)));
-        return provenAtNs.keySet().stream().anyMatch(dialler -> dialler.host().equals(host));
+        byKey.values()
+                .removeIf(peer ->
+                        EXPECTED_DIALLER_MS.isExceededBy(TimeUnit.NANOSECONDS.toMillis(nowNs - peer.provenAtNs())));
+        return byKey.values().stream().anyMatch(peer -> peer.host() == null || host.equals(peer.host()));
     }
 
     synchronized void onConnected(PublicKey key) {
-        provenAtNs.keySet().removeIf(dialler -> dialler.key().equals(key));
+        byKey.remove(key);
     }
 }

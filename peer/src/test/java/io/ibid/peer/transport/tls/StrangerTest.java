@@ -85,6 +85,18 @@ class StrangerTest {
     }
 
     @Test
+    void a_released_dialler_whose_address_never_repeats_links_at_its_third_dial() {
+        LegacyDiallers diallers = new LegacyDiallers();
+        PublicKey key = TestKeys.device().getPublic();
+        diallers.expect("first", key);
+        assertThat(diallers.isExpected("second")).isFalse();
+        diallers.expect("second", key);
+        assertThat(diallers.isExpected("third")).isTrue();
+        diallers.onConnected(key);
+        assertThat(diallers.isExpected("third")).isFalse();
+    }
+
+    @Test
     void strict_privacy_admits_only_peers_that_prove_a_real_secret() throws Exception {
         Device listener = new Device(KEY).logIn(server);
         listener.tls.followPrivacySetting(() -> true);
