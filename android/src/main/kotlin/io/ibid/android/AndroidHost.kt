@@ -14,6 +14,7 @@ import io.ibid.peer.platform.Host
 import io.ibid.peer.platform.HostedDatabase
 import io.ibid.peer.platform.MainThread
 import io.ibid.peer.platform.TlsProvider
+import io.ibid.transports.DittoRadio
 import java.io.File
 import kotlinx.coroutines.android.asCoroutineDispatcher
 import org.slf4j.Logger
@@ -53,6 +54,10 @@ internal class AndroidHost private constructor(private val application: Applicat
     override fun tls() = if (Build.VERSION.SDK_INT >= TLS_13_API) TlsProvider.SYSTEM else TlsProvider.CONSCRYPT
 
     override fun jacksonModules(): List<Module> = listOf(AndroidRecordModule())
+
+    override fun bluetooth(): DittoRadio.Driver? = supervisor.bluetooth.takeIf { it.permissions.canUseBluetooth }
+
+    override fun wifiAware(): DittoRadio.Driver? = supervisor.wifiAware.takeIf { it.permissions.canUseWifiAware }
 
     override fun onOpened(database: HostedDatabase) = supervisor.add(database)
 

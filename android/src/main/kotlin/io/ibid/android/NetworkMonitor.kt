@@ -4,6 +4,7 @@ import android.content.Context
 import android.net.ConnectivityManager
 import android.net.LinkProperties
 import android.net.Network
+import android.net.NetworkCapabilities
 import android.net.NetworkRequest
 import java.net.InetAddress
 
@@ -18,13 +19,21 @@ internal class NetworkMonitor(private val context: Context, private val onChange
     fun setEnabled(enabled: Boolean) {
         if (enabled) {
             ofDefault = ofDefault ?: Callback().also { connectivity.registerDefaultNetworkCallback(it) }
-            ofAll = ofAll ?: Callback().also { connectivity.registerNetworkCallback(NetworkRequest.Builder().build(), it) }
+            ofAll = ofAll ?: Callback().also { connectivity.registerNetworkCallback(allNetworks(), it) }
         } else {
             listOfNotNull(ofDefault, ofAll).forEach { connectivity.unregisterNetworkCallback(it) }
             ofDefault = null
             ofAll = null
         }
     }
+
+    /** Leaves out Wi-Fi Aware, whose networks Ibid makes itself. Each of its dials would otherwise end every backoff. */
+    private fun allNetworks() = NetworkRequest.Builder()
+        .addTransportType(NetworkCapabilities.TRANSPORT_WIFI)
+        .addTransportType(NetworkCapabilities.TRANSPORT_ETHERNET)
+        .addTransportType(NetworkCapabilities.TRANSPORT_CELLULAR)
+        .addTransportType(NetworkCapabilities.TRANSPORT_BLUETOOTH)
+        .build()
 
     /** Android calls it on one thread. */
     private inner class Callback : ConnectivityManager.NetworkCallback() {

@@ -5,6 +5,8 @@ import android.app.Service
 import android.content.ComponentCallbacks2
 import android.content.pm.ApplicationInfo
 import android.content.res.Configuration
+import io.ibid.android.aware.AwareDriver
+import io.ibid.android.bluetooth.BluetoothDriver
 import io.ibid.peer.engine.ProcessMemory
 import io.ibid.peer.platform.HostedDatabase
 import io.ibid.peer.platform.HostedDatabase.PowerState
@@ -25,6 +27,8 @@ internal class Supervisor(private val application: Application) {
     private val networks = NetworkMonitor(application, ::reconnectSoon)
     private val lan = LanAccess(application)
     private val service = ForegroundServiceControl(application)
+    val bluetooth = BluetoothDriver(application)
+    val wifiAware = AwareDriver(application)
 
     init {
         application.registerActivityLifecycleCallbacks(activities)
@@ -76,6 +80,8 @@ internal class Supervisor(private val application: Application) {
             else -> PowerState.BACKGROUND
         }
         attempt("Taking the multicast lock") { lan.setNeeded(power != PowerState.SUSPENDED && databases.any { it.needsMulticast() }) }
+        bluetooth.recheck()
+        wifiAware.recheck()
         for (database in databases) {
             database.setPowerState(power)
             if (reconnects) database.reconnect()

@@ -33,7 +33,14 @@ const val NEWEST_API = 37
 
 /** An app whose process has just started. Its tests run on the main thread, at the oldest API and at the newest. */
 @RunWith(RobolectricTestRunner::class)
-@Config(sdk = [26, NEWEST_API])
+@Config(
+    sdk = [26, NEWEST_API],
+    // Robolectric loads Android anew for each set of shadows, so all tests have the same.
+    shadows = [
+        FakeBluetooth::class, FakeAdapter::class, FakeScanner::class, FakeAdvertiser::class, FakeDevice::class, FakeGatt::class,
+        FakeGattServer::class, FakeSocket::class, FakeServerSocket::class, FakeAware::class, FakeConnectivity::class,
+    ],
+)
 abstract class AndroidFixture {
     val app: Application = RuntimeEnvironment.getApplication()
     val shadowApp: ShadowApplication = Shadow.extract(app)

@@ -1,6 +1,8 @@
 package io.ibid.kotlin
 
 import io.ibid.kotlin.serialization.toDittoJson
+import io.ibid.kotlin.transports.DittoAdvertisementFrequency
+import io.ibid.kotlin.transports.DittoAdvertisementPower
 import io.ibid.kotlin.transports.toJavaConfig
 import java.net.InetAddress
 import java.net.ServerSocket
@@ -59,17 +61,20 @@ class PeersTest : Databases() {
     fun a_transport_setting_reaches_the_java_sdk_or_is_warned_of() = test {
         assertThat(ditto.transportConfig.toJavaConfig()).isEqualTo(ditto.javaInstance.transportConfig)
         val warnings = async(start = CoroutineStart.UNDISPATCHED) {
-            DittoLogger.observeLogEvents().filter { "has no effect" in it.message }.take(4).toList()
+            DittoLogger.observeLogEvents().filter { "has no effect" in it.message }.take(2).toList()
         }
         open(config("closed")).close()
         ditto.updateTransportConfig {
             it.peerToPeer.multicastBeta.enabled = true
             it.peerToPeer.lan.mdnsEnabled = false
+            it.peerToPeer.bluetoothLe.advertisementPower = DittoAdvertisementPower.VeryLow
+            it.peerToPeer.bluetoothLe.advertisementInterval = DittoAdvertisementFrequency.Medium
             it.connect.retryIntervalMs = 70
             it.global { syncGroup = UInt.MAX_VALUE }
         }
-        assertThat(warnings.await().toString()).contains("Warning", "bluetoothLe", "wifiAware", "multicastBeta", "multicastEnabled")
+        assertThat(warnings.await().toString()).contains("Warning", "multicastBeta", "multicastEnabled")
         with(ditto.javaInstance.transportConfig) {
+            assertThat(with(peerToPeer.bluetoothLe) { "$advertisementPower $advertisementInterval" }).isEqualTo("VERY_LOW MEDIUM")
             assertThat(
                 Triple(peerToPeer.lan.isMdnsEnabled, connect.retryIntervalMs, global.syncGroup),
             ).isEqualTo(Triple(false, 70, 0xFFFF_FFFF))

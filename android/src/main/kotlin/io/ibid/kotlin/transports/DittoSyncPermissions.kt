@@ -4,23 +4,37 @@ import android.Manifest
 import android.content.Context
 import android.content.pm.PackageManager
 import android.os.Build
+import io.ibid.android.radio.RadioPermissions
 
 /** The newest API level whose rules Android applies to this app. */
 internal val Context.enforcedApi get() = minOf(Build.VERSION.SDK_INT, applicationInfo.targetSdkVersion)
 
+private const val LOCAL_NETWORK_API = 37
+
+internal val Context.localNetworkPermissions
+    get() = listOfNotNull("android.permission.ACCESS_LOCAL_NETWORK".takeIf { enforcedApi >= LOCAL_NETWORK_API })
+
 /**
- * The permissions that sync needs. The library's manifest declares them, and the user is asked only for `ACCESS_LOCAL_NETWORK`, from API 37
- * on. Request the [missingPermissions], and call `Ditto.refreshPermissions` with the answer.
+ * The permissions that sync needs. The library's manifest declares them. Request the [missingPermissions], and call
+ * `Ditto.refreshPermissions` with the answer.
  */
 class DittoSyncPermissions(private val context: Context) {
-    fun requiredPermissions(): List<String> =
-        listOf(Manifest.permission.INTERNET, Manifest.permission.ACCESS_NETWORK_STATE) + requiredMulticastPermissions()
+    fun requiredPermissions(): List<String> = listOf(
+        listOf(Manifest.permission.INTERNET, Manifest.permission.ACCESS_NETWORK_STATE),
+        requiredBluetoothPermissions(),
+        requiredWifiAwarePermissions(),
+        requiredMulticastPermissions(),
+    ).flatten().distinct()
+
+    /** None if the device lacks Bluetooth LE, or the app has removed one of them from its manifest. */
+    fun requiredBluetoothPermissions(): List<String> = with(RadioPermissions(context)) { if (canUseBluetooth) bluetooth else emptyList() }
+
+    /** None if the device lacks Wi-Fi Aware, or the app has removed one of them from its manifest. */
+    fun requiredWifiAwarePermissions(): List<String> = with(RadioPermissions(context)) { if (canUseWifiAware) wifiAware else emptyList() }
 
     /** Those that finding peers on the LAN needs. */
-    fun requiredMulticastPermissions(): List<String> = listOfNotNull(
-        Manifest.permission.CHANGE_WIFI_MULTICAST_STATE,
-        "android.permission.ACCESS_LOCAL_NETWORK".takeIf { context.enforcedApi >= LOCAL_NETWORK_API },
-    )
+    fun requiredMulticastPermissions(): List<String> =
+        listOf(Manifest.permission.CHANGE_WIFI_MULTICAST_STATE) + context.localNetworkPermissions
 
     /** Those of the [permissions] that are not granted. Often none, and `requestPermissions` rejects an empty array. */
     @JvmOverloads
@@ -28,8 +42,6 @@ class DittoSyncPermissions(private val context: Context) {
         permissions.filter { isMissing(it, context) }.toTypedArray()
 
     companion object {
-        private const val LOCAL_NETWORK_API = 37
-
         @JvmStatic
         fun isMissing(permission: String, context: Context) = context.checkSelfPermission(permission) != PackageManager.PERMISSION_GRANTED
     }

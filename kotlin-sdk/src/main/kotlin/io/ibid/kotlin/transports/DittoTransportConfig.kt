@@ -48,7 +48,7 @@ data class DittoTransportConfig(
             fun build(): PeerToPeer = PeerToPeer(bluetoothLe.build(), lan.build(), wifiAware.build(), multicastBeta.build())
         }
 
-        /** Ibid lacks this transport, and logs a warning if it is enabled. */
+        /** On Android, and on Linux with `ibid-bluez`. Elsewhere the transport reports the condition `NoBleHardware`. */
         data class BluetoothLE(
             val enabled: Boolean = false,
             val advertisementPower: DittoAdvertisementPower = DittoAdvertisementPower.Medium,
@@ -74,7 +74,7 @@ data class DittoTransportConfig(
             }
         }
 
-        /** Ibid lacks this transport, and logs a warning if it is enabled. */
+        /** On Android devices that have it. Elsewhere the transport reports the condition `WifiDisabled`. */
         data class WifiAware(val enabled: Boolean = false) {
             class Builder(config: WifiAware = WifiAware()) {
                 var enabled: Boolean = config.enabled

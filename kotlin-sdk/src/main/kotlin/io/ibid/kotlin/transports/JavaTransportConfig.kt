@@ -7,6 +7,17 @@ import java.util.concurrent.ConcurrentHashMap
 /** Converts and validates a configuration. It neither logs nor does I/O, so the main thread may call it. */
 internal fun DittoTransportConfig.toJavaConfig(): io.ibid.transports.DittoTransportConfig = io.ibid.transports.DittoTransportConfig().also {
     it.peerToPeer.bluetoothLe.isEnabled = peerToPeer.bluetoothLe.enabled
+    it.peerToPeer.bluetoothLe.advertisementPower = when (peerToPeer.bluetoothLe.advertisementPower) {
+        DittoAdvertisementPower.VeryLow -> io.ibid.transports.DittoAdvertisementPower.VERY_LOW
+        DittoAdvertisementPower.Low -> io.ibid.transports.DittoAdvertisementPower.LOW
+        DittoAdvertisementPower.Medium -> io.ibid.transports.DittoAdvertisementPower.MEDIUM
+        DittoAdvertisementPower.High -> io.ibid.transports.DittoAdvertisementPower.HIGH
+    }
+    it.peerToPeer.bluetoothLe.advertisementInterval = when (peerToPeer.bluetoothLe.advertisementInterval) {
+        DittoAdvertisementFrequency.Low -> io.ibid.transports.DittoAdvertisementFrequency.LOW
+        DittoAdvertisementFrequency.Medium -> io.ibid.transports.DittoAdvertisementFrequency.MEDIUM
+        DittoAdvertisementFrequency.High -> io.ibid.transports.DittoAdvertisementFrequency.HIGH
+    }
     it.peerToPeer.wifiAware.isEnabled = peerToPeer.wifiAware.enabled
     it.peerToPeer.lan.isEnabled = peerToPeer.lan.enabled
     it.peerToPeer.lan.isMdnsEnabled = peerToPeer.lan.mdnsEnabled
@@ -35,13 +46,11 @@ internal fun DittoTransportConfig.toJavaConfig(): io.ibid.transports.DittoTransp
 
 private fun port(setting: String, port: Int) = port.also { require(it in 0..65_535) { "$setting must be from 0 to 65535, not $it" } }
 
-/** Warns once about each setting that asks for something that Ibid lacks. Apps enable radios without checking, so this must not throw. */
+/** Warns once about each setting that asks for something that Ibid lacks. Apps enable these without checking, so this must not throw. */
 internal class UnsupportedSettings {
     private val warned = ConcurrentHashMap.newKeySet<String>()
 
     fun warnOf(config: DittoTransportConfig) = with(config.peerToPeer) {
-        warn(bluetoothLe.enabled, "bluetoothLe", "Ibid has no Bluetooth transport")
-        warn(wifiAware.enabled, "wifiAware", "Ibid has no Wi-Fi Aware transport")
         warn(multicastBeta.enabled, "multicastBeta", "Ibid sends no documents by multicast")
         warn(lan.enabled && lan.multicastEnabled != lan.mdnsEnabled, "lan.multicastEnabled", "mdnsEnabled decides whether Ibid multicasts")
     }

@@ -1,6 +1,7 @@
 package com.example.tasks
 
 import io.ibid.kotlin.Ditto
+import io.ibid.kotlin.DittoPeer
 import java.util.UUID
 import kotlinx.coroutines.flow.Flow
 import kotlinx.coroutines.flow.combine
@@ -32,9 +33,15 @@ class TaskList(private val ditto: Ditto) {
         TasksState(
             tasks = tasks,
             unsyncedIds = undelivered.filter { it.collection == "tasks" }.map { it.documentId.string }.toSet(),
-            nearby = graph.remotePeers.map { it.deviceName }.sorted(),
+            nearby = graph.remotePeers.map { describe(it, graph.localPeer) }.sorted(),
             hasServer = graph.localPeer.isConnectedToDittoServer,
         )
+    }
+
+    private fun describe(peer: DittoPeer, local: DittoPeer): String {
+        val direct = local.connections.filter { peer.peerKey in listOf(it.peer1, it.peer2) }
+        val transports = direct.joinToString { it.connectionType.name }.ifEmpty { "through others" }
+        return "${peer.deviceName} ($transports)"
     }
 
     suspend fun add(title: String) {

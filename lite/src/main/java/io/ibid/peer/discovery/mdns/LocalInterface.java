@@ -50,6 +50,7 @@ record LocalInterface(NetworkInterface device, int index, List<InetAddress> addr
         try {
             return filter.allows(device.getName(), device.isLoopback())
                     && device.isUp()
+                    && !device.getName().startsWith("aware_") // Wi-Fi Aware's, which ends with its own link
                     && (device.isLoopback() || device.supportsMulticast())
                     && (!device.isPointToPoint() || filter.names() != null);
         } catch (SocketException removedMeanwhile) {

@@ -1,0 +1,127 @@
+package io.ibid.android.aware
+
+import android.net.ConnectivityManager
+import android.net.LinkProperties
+import android.net.Network
+import android.net.NetworkCapabilities
+import android.net.NetworkRequest
+import android.net.NetworkSpecifier
+import android.net.wifi.aware.DiscoverySession
+import android.net.wifi.aware.PeerHandle
+import android.os.Build
+import io.ibid.android.log
+import io.ibid.android.radio.Link
+import io.ibid.android.radio.NoResponseException
+import io.ibid.android.radio.await
+import io.ibid.transports.DittoByteStream
+import java.io.IOException
+import java.net.Inet6Address
+import java.net.InetAddress
+import java.net.InetSocketAddress
+import java.net.NetworkInterface
+import java.net.ServerSocket
+import java.net.Socket
+
+/** The network between two devices, for as long as its [link] lasts. It has no key, because TLS runs on it. Its methods block. */
+internal class DataPath(private val driver: AwareDriver, private val link: Link, session: DiscoverySession, peer: PeerHandle) {
+    private class Established(val network: Network, val interfaceName: String, val ownAddress: InetAddress) {
+        /** A link-local address is valid only with its interface. */
+        fun scoped(address: ByteArray): InetAddress {
+            val plain = InetAddress.getByAddress(address)
+            if (plain !is Inet6Address || !plain.isLinkLocalAddress) return plain
+            val device = NetworkInterface.getByName(interfaceName) ?: throw IOException("the interface $interfaceName is missing")
+            return Inet6Address.getByAddress(null, address, device.index)
+        }
+    }
+
+    private val established = link.newEvent<Established>()
+
+    init {
+        val connectivity = driver.context.getSystemService(ConnectivityManager::class.java)
+        val request = NetworkRequest.Builder()
+            .addTransportType(NetworkCapabilities.TRANSPORT_WIFI_AWARE)
+            .setNetworkSpecifier(specifierOf(session, peer))
+        val callback = Callback()
+        connectivity.requestNetwork(request.build(), callback)
+        link.onEnd { connectivity.unregisterNetworkCallback(callback) }
+    }
+
+    /** Accepts one connection, on a new port that no other network can reach. */
+    fun accept(onListening: (port: Int, address: ByteArray) -> Unit): DittoByteStream {
+        val path = awaitPath()
+        return link.own(retrying { ServerSocket(0, 1, path.scoped(path.ownAddress.address)) }).use { server ->
+            server.soTimeout = driver.timeoutMs.toInt()
+            onListening(server.localPort, path.ownAddress.address)
+            streamOf(link.own(server.accept()))
+        }
+    }
+
+    /** Anybody may have sent the [address], so it must be on the data path. */
+    fun connect(port: Int, address: ByteArray): DittoByteStream {
+        val path = awaitPath()
+        val remote = retrying { path.scoped(address) }
+        val isOnPath = if (path.ownAddress.isLinkLocalAddress) {
+            remote is Inet6Address && remote.isLinkLocalAddress
+        } else {
+            remote ==
+                path.ownAddress
+        }
+        if (!isOnPath) throw IOException("the remote device has named an address outside the Wi-Fi Aware data path")
+        return retrying {
+            val socket = link.own(Socket()).also { path.network.bindSocket(it) }
+            link.awaitBlocking("connecting over Wi-Fi Aware", driver.timeoutMs) { socket.connect(InetSocketAddress(remote, port)) }
+            streamOf(socket)
+        }
+    }
+
+    /** From API 29 on, the old method throws. This module compiles against API 26, so it calls the public builder by name. */
+    private fun specifierOf(session: DiscoverySession, peer: PeerHandle): NetworkSpecifier {
+        if (Build.VERSION.SDK_INT < BUILDER_API) return session.createNetworkSpecifierOpen(peer)
+        val type = Class.forName("android.net.wifi.aware.WifiAwareNetworkSpecifier\$Builder")
+        val builder = type.getConstructor(DiscoverySession::class.java, PeerHandle::class.java).newInstance(session, peer)
+        return type.getMethod("build").invoke(builder) as NetworkSpecifier
+    }
+
+    private fun awaitPath() = established.await("setting up the Wi-Fi Aware data path", driver.timeoutMs)
+
+    private fun streamOf(socket: Socket): DittoByteStream {
+        socket.tcpNoDelay = true
+        socket.sendBufferSize = SEND_BUFFER_BYTES
+        return link.streamOf(socket.getInputStream(), socket.getOutputStream())
+    }
+
+    /** A new IPv6 address is unusable for up to two seconds, while the kernel looks for a duplicate. */
+    private fun <T> retrying(call: () -> T): T {
+        repeat(RETRIES) {
+            try {
+                return call()
+            } catch (e: IOException) {
+                if (e is NoResponseException) throw e
+                log.debug("A Wi-Fi Aware data path is not usable yet: {}", e.message)
+                link.pause(RETRY_MS)
+            }
+        }
+        return call()
+    }
+
+    private inner class Callback : ConnectivityManager.NetworkCallback() {
+        /** Follows every `onAvailable`. */
+        override fun onLinkPropertiesChanged(network: Network, properties: LinkProperties) {
+            val address = properties.linkAddresses.map { it.address }.maxByOrNull { it.isLinkLocalAddress } ?: return
+            established.complete(Established(network, properties.interfaceName ?: return, address))
+        }
+
+        override fun onUnavailable() = link.end("Android has refused a Wi-Fi Aware data path; an adapter may have no room for another")
+
+        override fun onLost(network: Network) = link.end("the Wi-Fi Aware data path is lost")
+    }
+
+    private companion object {
+        const val BUILDER_API = 29
+        const val RETRIES = 8
+        const val RETRY_MS = 500L
+
+        /** An edit cannot overtake buffered bytes, and the kernel would buffer megabytes. */
+        const val SEND_BUFFER_BYTES = 256 * 1024
+    }
+}

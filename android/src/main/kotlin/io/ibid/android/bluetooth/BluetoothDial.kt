@@ -1,0 +1,86 @@
+package io.ibid.android.bluetooth
+
+import android.bluetooth.BluetoothDevice
+import android.bluetooth.BluetoothGattService
+import io.ibid.android.log
+import io.ibid.android.radio.Link
+import io.ibid.android.radio.NoResponseException
+import io.ibid.peer.radio.gatt.GattProfile
+import io.ibid.transports.DittoByteStream
+import java.io.IOException
+import java.io.InterruptedIOException
+import java.util.concurrent.atomic.AtomicInteger
+
+/** Only the scanned [device] knows that its address is a random one. */
+internal class Sighting(val device: BluetoothDevice, val advertisement: ByteArray) {
+    /** How many channels in a row have delivered no byte. Between some phones a channel opens, and then carries nothing. */
+    val unprovenChannels = AtomicInteger()
+}
+
+/** Connects by GATT, reads the PSM, and opens a channel or else a stream over GATT. The dialling thread only. */
+internal class BluetoothDial(
+    private val driver: BluetoothDriver,
+    private val sighting: Sighting,
+    private val link: Link,
+    private val mtu: Int,
+) {
+    fun run(): DittoByteStream {
+        val client = connect()
+        client.connection.onEnd(link::end)
+        val (service, info) = findService(client)
+        val psm = GattProfile.psm(info)
+        client.accelerate()
+        while (L2cap.isSupported && psm != GattProfile.NO_PSM && sighting.unprovenChannels.getAndIncrement() < CHANNELS_MAX) {
+            openChannel(psm)?.let { return it }
+            link.pause(SETTLE_MS)
+        }
+        return client.openStream(service, mtu).let { DittoByteStream(it.input(), it.output()) }
+    }
+
+    /** Status 133 often passes with a new client. Silence means that the device has gone or an adapter is full, and Ibid backs off. */
+    private fun connect(attempt: Int = 1): GattClient {
+        link.pause(SETTLE_MS)
+        val client = GattClient(driver).also { link.onEnd(it::close) }
+        try {
+            return client.apply { connect(sighting.device) }
+        } catch (e: NoResponseException) {
+            throw IOException("the device is out of range, or an adapter has no room for another link", e)
+        } catch (e: IOException) {
+            if (e is InterruptedIOException || attempt == CONNECTS_MAX) throw e
+            log.debug("A Bluetooth connection failed, and is retried: {}", e.message)
+            client.close(Link.CLOSED)
+        }
+        return connect(attempt + 1)
+    }
+
+    /** If the advertisement has changed since it was heard, any service may be the right one, and Ibid's challenge decides. */
+    private fun findService(client: GattClient): Pair<BluetoothGattService, ByteArray> {
+        val services = client.discoverServices().shuffled()
+        for (service in services) {
+            val info = client.readInfo(service)
+            if (GattProfile.isOf(info, sighting.advertisement) || service === services.last()) return service to info
+        }
+        throw IOException("the remote device has no GATT service of Ibid")
+    }
+
+    private fun openChannel(psm: Int): DittoByteStream? {
+        val attempt = Link().also { link.onEnd(it::end) }
+        return try {
+            val socket = attempt.own(L2cap.newSocket(sighting.device, psm))
+            attempt.awaitBlocking("opening an L2CAP channel", driver.timeoutMs / CHANNELS_MAX, socket::connect)
+            L2cap.streamOf(socket, link) { sighting.unprovenChannels.set(0) }
+        } catch (e: IOException) {
+            log.debug("An L2CAP channel failed: {}", e.message)
+            attempt.end(Link.CLOSED)
+            null
+        }
+    }
+
+    private companion object {
+        const val CONNECTS_MAX = 3
+        const val CHANNELS_MAX = 2
+
+        /** What a chip needs after a scan or a failed connection. */
+        const val SETTLE_MS = 150L
+    }
+}

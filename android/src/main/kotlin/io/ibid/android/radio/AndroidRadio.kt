@@ -1,0 +1,64 @@
+package io.ibid.android.radio
+
+import io.ibid.transports.DittoByteStream
+import io.ibid.transports.DittoRadio
+import io.ibid.transports.DittoRadio.Problem
+import io.ibid.transports.DittoRadio.ScanMode
+import java.io.IOException
+
+/** Remembers what one database wants of an adapter. Any thread calls the methods of [DittoRadio], and the driver's thread the others. */
+internal abstract class AndroidRadio(private val driver: AndroidDriver, val listener: DittoRadio.Listener) : DittoRadio {
+    protected val links = Links(driver.linkSlots)
+    private var reported: List<Problem>? = null
+
+    @Volatile
+    private var isClosed = false
+
+    @Volatile
+    protected var advertisement = ByteArray(0)
+        private set
+
+    var scanMode = ScanMode.OFF
+        private set
+
+    /** Starts what is wanted and does not run, stops what is no longer wanted, and returns the problems. */
+    protected abstract fun run(): List<Problem>
+
+    /** Returns everything to Android. Idempotent. */
+    protected abstract fun stop()
+
+    /** Runs on the dialling thread. */
+    protected abstract fun connect(handle: String, link: Link): DittoByteStream
+
+    override fun advertise(advertisement: ByteArray) {
+        val copy = advertisement.clone()
+        driver.thread.submit { this.advertisement = copy }
+    }
+
+    override fun scan(mode: ScanMode) = driver.thread.submit { scanMode = mode }
+
+    override fun dial(handle: String): DittoByteStream {
+        if (isClosed) throw IOException("the radio is closed")
+        return links.open { connect(handle, it) }
+    }
+
+    override fun close() {
+        isClosed = true
+        driver.remove(this)
+    }
+
+    fun resume(): List<Problem> {
+        links.allow()
+        return run()
+    }
+
+    fun suspend(cause: String) {
+        links.endAll(cause)
+        stop()
+    }
+
+    fun report(problems: List<Problem>) {
+        if (problems != reported && !isClosed) listener.onCondition(problems)
+        reported = problems
+    }
+}

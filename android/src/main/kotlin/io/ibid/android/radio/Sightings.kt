@@ -1,0 +1,29 @@
+package io.ibid.android.radio
+
+import java.io.IOException
+
+/** What a dial needs to know of the devices that were heard last, by handle. Thread-safe. */
+internal class Sightings<T : Any> {
+    private val byHandle = LinkedHashMap<String, T>()
+
+    @Synchronized
+    fun update(handle: String, change: (T?) -> T) {
+        byHandle[handle] = change(byHandle.remove(handle))
+        if (byHandle.size > SIZE_MAX) byHandle.remove(byHandle.keys.first())
+    }
+
+    @Synchronized
+    fun require(handle: String) = byHandle[handle] ?: throw IOException("the device is out of range")
+
+    @Synchronized
+    fun remove(handle: String) {
+        byHandle -= handle
+    }
+
+    @Synchronized
+    fun snapshot() = byHandle.toMap()
+
+    companion object {
+        const val SIZE_MAX = 512
+    }
+}
