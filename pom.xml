@@ -29,6 +29,7 @@
     <module>simulation</module>
     <module>server</module>
     <module>testbed</module>
+    <module>bluez</module>
     <module>cluster</module>
     <module>transfer</module>
     <module>bench</module>
@@ -58,6 +59,7 @@
     <networknt>2.0.8</networknt>
     <nimbus>10.6</nimbus>
     <bytebuddy>1.18.3</bytebuddy>
+    <dbus-java>5.2.2</dbus-java>
     <errorprone>2.49.0</errorprone>
     <fastcsv>4.4.0</fastcsv>
     <snakeyaml>3.2</snakeyaml>
@@ -77,6 +79,7 @@
     <jline>3.30.16</jline>
     <jmh>1.37</jmh>
     <jmdns>3.6.5</jmdns>
+    <jna>5.18.1</jna>
     <jspecify>1.0.0</jspecify>
     <junit>6.1.3</junit>
     <kafka>4.4.0</kafka>

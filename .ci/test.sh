@@ -24,6 +24,7 @@ kills       KillTest|FaultsTest               kills and other faults of real pro
 processes   ^acceptance/.*/processes/         large changes, full disks and damaged folders
 console     ^acceptance/.*/console/           the console in a browser, also with a million documents
 android     ^(examples/)?android              the Android example under Robolectric, and built by Gradle and R8
+radio       ^bluez/                           Bluetooth LE on real BlueZ, in a virtual machine
 archives    ^distribution/                    the archives and the libraries of a fresh clone
 rest        .                                 the server, Keycloak, commands and examples'
 

@@ -9,5 +9,7 @@
   <logger name="javax.jmdns" level="OFF"/>
   <!-- Kafka's clients warn of every attempt to connect. -->
   <logger name="org.apache.kafka" level="${kafka.log:-OFF}"/>
+  <!-- dbus-java logs a stack trace when its bus ends. -->
+  <logger name="org.freedesktop.dbus" level="OFF"/>
   <root level="${ibid.log:-WARN}"><appender-ref ref="stderr"/></root>
 </configuration>

@@ -14,6 +14,7 @@
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-transfer</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testbed</artifactId></dependency>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-bluez</artifactId><version>${project.version}</version><scope>runtime</scope></dependency>
     <!-- Optional, which keeps both out of the archives. -->
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId><optional>true</optional></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-bench</artifactId><optional>true</optional></dependency>

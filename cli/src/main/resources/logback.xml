@@ -12,5 +12,7 @@
   <logger name="javax.jmdns" level="OFF"/>
   <!-- Kafka's clients warn of every attempt to connect. Ibid reports an outage once; the log level debug shows theirs. -->
   <logger name="org.apache.kafka" level="OFF"/>
+  <!-- dbus-java logs every attempt to connect. Ibid reports a lost bus once. -->
+  <logger name="org.freedesktop.dbus" level="OFF"/>
   <root level="${ibid.log:-WARN}"><appender-ref ref="stderr"/></root>
 </configuration>

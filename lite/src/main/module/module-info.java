@@ -17,5 +17,6 @@ open module ibid.lite {
 
     uses io.ibid.peer.engine.StoreEngine;
     uses io.ibid.peer.runtime.HttpListener;
+    uses io.ibid.transports.DittoRadio.Driver;
     uses org.slf4j.spi.SLF4JServiceProvider;
 }

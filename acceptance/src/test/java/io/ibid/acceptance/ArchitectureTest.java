@@ -39,6 +39,7 @@ class ArchitectureTest {
             Map.entry("core", ""),
             Map.entry("lite", "core"),
             Map.entry("peer", "lite core"),
+            Map.entry("bluez", "lite core"),
             Map.entry("kotlin", "lite"),
             Map.entry("kotlin-sdk", "lite"),
             Map.entry("android", "kotlin-sdk lite core"),
@@ -212,7 +213,19 @@ class ArchitectureTest {
 
     /** The core keeps what the simulator must reach inside it: {@code Tuning}, with its ablations and its coverage. */
     @ParameterizedTest
-    @ValueSource(strings = {"core", "lite", "peer", "server", "cluster", "kotlin", "kotlin-sdk", "android", "transfer"})
+    @ValueSource(
+            strings = {
+                "core",
+                "lite",
+                "peer",
+                "server",
+                "cluster",
+                "kotlin",
+                "kotlin-sdk",
+                "android",
+                "bluez",
+                "transfer"
+            })
     void a_library_carries_no_test_gear(String module) throws IOException {
         for (Path source : sources(module)) {
             assertThat(TEST_GEAR.matcher(Files.readString(source)).results().map(match -> match.group()))

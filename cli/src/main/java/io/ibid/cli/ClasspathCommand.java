@@ -24,16 +24,21 @@ final class ClasspathCommand implements Callable<Integer> {
             "ibid-(lite|core)|slf4j-api|re2j|jmdns|jspecify|annotations|jackson-(core|databind|annotations)";
 
     private static final String PEER_JARS = LITE_JARS + "|ibid-peer|rocksdbjni";
+    private static final String BLUETOOTH_JARS = "|ibid-bluez|dbus-java-[a-z-]+|jna";
 
     @Option(names = "--lite", description = "Print that of ibid-lite, which has the same API and no native code.")
     private boolean isLite;
+
+    @Option(names = "--bluetooth", description = "Add ibid-bluez, the driver for Bluetooth LE on Linux.")
+    private boolean hasBluetooth;
 
     @Spec
     private CommandSpec spec;
 
     @Override
     public Integer call() {
-        Pattern wanted = Pattern.compile("(" + (isLite ? LITE_JARS : PEER_JARS) + ")-[0-9].*\\.jar");
+        Pattern wanted = Pattern.compile(
+                "(" + (isLite ? LITE_JARS : PEER_JARS) + (hasBluetooth ? BLUETOOTH_JARS : "") + ")-[0-9].*\\.jar");
         String jars = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
                 .map(entry -> Path.of(entry).toAbsolutePath().normalize())
                 .filter(file ->

@@ -100,6 +100,21 @@ class ArchiveTest {
                         .toList());
     }
 
+    @Test
+    void the_class_path_with_bluetooth_has_all_that_the_driver_requires() throws Exception {
+        String jars = archive.ibid(folder, "classpath", "--lite", "--bluetooth")
+                .output()
+                .strip();
+        ModuleFinder modules =
+                ModuleFinder.of(Stream.of(jars.split(":")).map(Path::of).toArray(Path[]::new));
+        assertThat(ModuleLayer.boot()
+                        .configuration()
+                        .resolveAndBind(modules, ModuleFinder.of(), List.of("ibid.lite"))
+                        .modules())
+                .map(module -> module.name())
+                .contains("ibid.bluez", "com.sun.jna", "org.freedesktop.dbus.transport.jre");
+    }
+
     private String classPath(String module) throws Exception {
         Command command =
                 module.equals("lite") ? archive.ibid(folder, "classpath", "--lite") : archive.ibid(folder, "classpath");
@@ -352,8 +367,9 @@ class ArchiveTest {
     /** The jars that an application gets with ibid-server. */
     private static List<Path> libraries() throws IOException {
         return archive.jars().stream()
-                .filter(jar ->
-                        !name(jar).matches("(ibid-cli|ibid-transfer|fastcsv|jline|logback|picocli|slf4j-jdk)-.*"))
+                .filter(jar -> !name(jar)
+                        .matches(
+                                "(ibid-(cli|transfer|bluez)|dbus-java|fastcsv|jline|jna|logback|picocli|slf4j-jdk)-.*"))
                 .toList();
     }
 

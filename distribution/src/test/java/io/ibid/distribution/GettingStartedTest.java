@@ -107,6 +107,7 @@ class GettingStartedTest {
                 .with("PATH", Command.JDK.resolve("bin") + ":" + System.getenv("PATH"))
                 .with("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1")
                 .with("IBID_LAN_INTERFACES", "none")
+                .with("IBID_BLUETOOTH_ADAPTER", "none")
                 .with("IBID_HTTP", "127.0.0.1:" + port)
                 .with("IBID_PEER", "127.0.0.1:0");
     }

@@ -151,6 +151,7 @@ class ConsoleStartTest {
         Map<String, String> environment = builder.environment();
         environment.putAll(variables);
         environment.put("IBID_LAN_INTERFACES", "none");
+        environment.put("IBID_BLUETOOTH_ADAPTER", "none");
         environment.put("TOKEN", TOKEN);
         environment.put("no_proxy", "127.0.0.1");
         String jdk = System.getProperty("java.home");

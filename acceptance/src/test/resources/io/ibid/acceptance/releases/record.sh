@@ -16,7 +16,7 @@ topic_files=$PWD/acceptance/src/test/java/io/ibid/acceptance/releases/TopicFiles
 url=http://127.0.0.1:14038
 work=$(mktemp -d)
 trap 'kill $(jobs -pr) 2>/dev/null || true; wait; rm -rf "$work"' EXIT
-export IBID_LAN_INTERFACES=none
+export IBID_LAN_INTERFACES=none IBID_BLUETOOTH_ADAPTER=none
 
 await() { until "$@"; do sleep 0.3; done; }
 call() { curl -sS --fail-with-body -H "Authorization: Bearer $(<operator.key)" "$url$1" "${@:2}"; }

@@ -62,6 +62,7 @@ public final class FullScreen implements AutoCloseable {
                 .name("ibid")
                 .system(true)
                 .providers("ffm,exec,jni")
+                .jna(false) // JNA is there for Bluetooth, and loading it would slow the start
                 .dumb(true)
                 .encoding(StandardCharsets.UTF_8)
                 .nativeSignals(true)

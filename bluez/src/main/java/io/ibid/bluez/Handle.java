@@ -1,0 +1,23 @@
+package io.ibid.bluez;
+
+import java.io.IOException;
+import java.util.HexFormat;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** What a scan has heard: the path of a device, and the advertisement, which tells the databases of that device apart. */
+record Handle(String device, byte[] advertisement) {
+    private static final Pattern TEXT = Pattern.compile("([\\w/]+)#((?:\\p{XDigit}{2})*)");
+
+    static Handle parse(String text) throws IOException {
+        Matcher parts = TEXT.matcher(text);
+        if (!parts.matches()) {
+            throw new IOException("no scan has reported the device " + text);
+        }
+        return new Handle(parts.group(1), HexFormat.of().parseHex(parts.group(2)));
+    }
+
+    String text() {
+        return device + "#" + HexFormat.of().formatHex(advertisement);
+    }
+}

@@ -1,0 +1,109 @@
+package io.ibid.bluez;
+
+import io.ibid.transports.DittoByteStream;
+import io.ibid.transports.DittoRadio;
+import io.ibid.transports.DittoRadio.Problem;
+import io.ibid.transports.DittoRadio.Problem.Kind;
+import io.ibid.transports.DittoRadio.ScanMode;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** An adapter, until it is switched off or removed. The radio's thread calls it, and any thread may dial. */
+final class PoweredAdapter {
+    private final Daemon daemon;
+    private final String path;
+    private final Runnable onChange;
+    private final Connections connections;
+    private final Acceptor acceptor;
+    private final Advertiser advertiser;
+    private final Discovery discovery;
+    private final Dialler dialler;
+    private final Runnable stopObserving;
+
+    private volatile boolean wasSwitchedOff;
+
+    /** The SDK asks for no scan while the permission is missing, so only a trial shows that it was granted. */
+    private boolean isScanDenied;
+
+    PoweredAdapter(
+            Daemon daemon, String path, DittoRadio.Listener listener, DittoRadio.Settings settings, Runnable onChange) {
+        this.daemon = daemon;
+        this.path = path;
+        this.onChange = onChange;
+        this.connections = new Connections(daemon);
+        this.acceptor = new Acceptor(daemon, path, connections, listener);
+        this.advertiser = new Advertiser(daemon, path, settings, onChange);
+        this.discovery = new Discovery(daemon, path, listener);
+        this.dialler = new Dialler(daemon, path, connections, settings.mtuRequest());
+        this.stopObserving = daemon.observe(this::observe);
+    }
+
+    private void observe(Daemon.Change change) {
+        if (change.type().equals(Daemon.ADAPTER) && change.path().equals(path) && change.clears("Powered")) {
+            wasSwitchedOff = true;
+            onChange.run();
+        } else if (change.type().equals(Daemon.DEVICE) && change.path().startsWith(path + "/")) {
+            discovery.observe(change);
+            if (change.clears("Connected")) {
+                connections.onDisconnected(change.path());
+            } else if (change.sets("Connected")) {
+                // A controller stops advertising when it accepts a connection, and Linux resumes only when that has
+                // ended.
+                advertiser.onStopped();
+            }
+        }
+    }
+
+    boolean isLost() {
+        return wasSwitchedOff || !daemon.is(path, Daemon.ADAPTER, "Powered");
+    }
+
+    /** Returns what BlueZ has refused. An adapter that cannot advertise still scans and dials. */
+    List<Problem> apply(byte[] advertisement, ScanMode mode) {
+        List<Problem> refusals = new ArrayList<>();
+        try {
+            if (advertisement.length > 0) {
+                acceptor.listen(advertisement);
+            }
+            advertiser.apply(advertisement);
+        } catch (IOException refused) {
+            refusals.add(
+                    Problems.refused("advertise on " + Daemon.nameOf(path), Kind.NO_ADVERTISE_PERMISSION, refused));
+        }
+        try {
+            if (isScanDenied) {
+                discovery.apply(ScanMode.CONTINUOUS);
+                isScanDenied = false;
+            }
+            discovery.apply(mode);
+        } catch (IOException refused) {
+            Problem problem = Problems.refused("scan on " + Daemon.nameOf(path), Kind.NO_SCAN_PERMISSION, refused);
+            isScanDenied = problem.kind() == Kind.NO_SCAN_PERMISSION;
+            refusals.add(problem);
+        }
+        return refusals;
+    }
+
+    /** When {@link #apply} must be called again. */
+    long msUntilDue() {
+        return discovery.msUntilDue();
+    }
+
+    List<Problem> warnings() {
+        return daemon.settings().problems(Daemon.nameOf(path), daemon.text(path, Daemon.ADAPTER, "Alias"));
+    }
+
+    DittoByteStream dial(String handle) throws IOException {
+        return dialler.dial(Handle.parse(handle));
+    }
+
+    void close() {
+        stopObserving.run();
+        connections.close();
+        discovery.stop();
+        advertiser.stop();
+        acceptor.close();
+        connections.awaitDisconnects();
+    }
+}
