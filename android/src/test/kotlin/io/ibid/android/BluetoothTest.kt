@@ -6,6 +6,7 @@ import android.os.PowerManager
 import android.provider.Settings
 import io.ibid.android.bluetooth.BluetoothDriver
 import io.ibid.android.radio.AndroidDriver
+import io.ibid.android.radio.Sightings
 import io.ibid.testbed.radio.RadioContract
 import io.ibid.testkit.Wait
 import io.ibid.transports.DittoAdvertisementFrequency
@@ -57,8 +58,11 @@ class BluetoothTest : RadioFixture() {
     }
 
     @Test
-    fun two_channels_that_carry_nothing_lead_to_gatt() {
-        repeat(2) { dialler.dial(listener).get().input().close() }
+    fun two_channels_that_carry_nothing_lead_to_gatt_even_at_a_new_address() {
+        repeat(2) {
+            dialler.dial(listener).get().input().close()
+            listener.advertiseAnew()
+        }
         waitUntil { listener.accepted.size == 2 }
         listener.accepted.clear()
         dialler.connect(listener)
@@ -80,6 +84,13 @@ class BluetoothTest : RadioFixture() {
         near.adapter.isFull = false
         near.adapter.setPower(true)
         listener.connect(dialler)
+    }
+
+    @Test
+    fun a_crowd_displaces_the_device_that_was_heard_longest_ago() {
+        val sightings = Sightings<Int>()
+        (List(Sightings.SIZE_MAX) { it } + 0 + Sightings.SIZE_MAX).forEach { sightings.put("$it", it) }
+        assertThat(sightings.snapshot()).hasSize(Sightings.SIZE_MAX).containsKey("0").doesNotContainKey("1")
     }
 
     @Test

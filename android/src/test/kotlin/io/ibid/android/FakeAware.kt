@@ -109,21 +109,25 @@ class FakeAware : Fake<WifiAwareManager>() {
 class FakeConnectivity : ShadowConnectivityManager() {
     val requests = ConcurrentHashMap<NetworkCallback, WifiAwareNetworkSpecifier>()
 
+    lateinit var air: FakeAir
+
     @Volatile var isFull = false
 
     @Implementation
     public override fun requestNetwork(request: NetworkRequest, callback: NetworkCallback) {
         val own = request.networkCapabilities.networkSpecifier as WifiAwareNetworkSpecifier
         requests[callback] = own
-        if (isFull) return callback.onUnavailable()
+        if (isFull) return air.callBack(callback::onUnavailable)
         if (own.role == WifiAwareManager.WIFI_AWARE_DATA_PATH_ROLE_RESPONDER) return
-        val responders = requests.filterValues { it.sessionId == own.peerId && it.peerId == own.sessionId }.keys
-        if (responders.isEmpty()) return callback.onUnavailable()
+        val responders = requests.filterValues { it.sessionId == own.peerId && it.peerId in listOf(0, own.sessionId) }.keys
+        if (responders.isEmpty()) return air.callBack(callback::onUnavailable)
         val properties = LinkProperties().apply {
             interfaceName = "aware_data0"
             addLinkAddress(LinkAddress(InetAddress.getLoopbackAddress(), 8))
         }
-        (responders + callback).forEach { it.onLinkPropertiesChanged(ShadowNetwork.newInstance(own.sessionId), properties) }
+        (responders + callback).forEach {
+            air.callBack { it.onLinkPropertiesChanged(ShadowNetwork.newInstance(own.sessionId), properties) }
+        }
     }
 
     @Implementation

@@ -24,7 +24,7 @@ abstract class RadioFixture : AndroidFixture() {
     val air = FakeAir(app)
     val near = air.addPhone()
     val far = air.addPhone()
-    val connectivity: FakeConnectivity = Shadow.extract(app.getSystemService(ConnectivityManager::class.java))
+    val connectivity = Shadow.extract<FakeConnectivity>(app.getSystemService(ConnectivityManager::class.java)).also { it.air = air }
     val patienceMs = Wait.LIMIT.toMillis()
     val closeables = mutableListOf<AutoCloseable>()
 

@@ -8,6 +8,7 @@ import io.ibid.transports.DittoRadio.Problem.Kind
 import org.assertj.core.api.Assertions.assertThat
 import org.junit.Test
 import org.robolectric.annotation.Config
+import org.robolectric.shadows.ShadowNetwork
 
 @Config(sdk = [NEWEST_API])
 class WifiAwareTest : RadioFixture() {
@@ -32,6 +33,15 @@ class WifiAwareTest : RadioFixture() {
     }
 
     @Test
+    fun the_diallers_of_a_listener_share_one_network_until_it_is_lost() {
+        val streams = listOf(dialler, Probe(AwareDriver(air.addPhone(), patienceMs))).map { it.connect(listener) }
+        val responder = connectivity.requests.filterValues { far.aware.sessions.containsKey(it.sessionId) }.keys.single()
+        air.callBack { responder.onLost(ShadowNetwork.newInstance(1)) }
+        assertThat(streams.map { it.input().read() }).containsOnly(-1)
+        dialler.connect(listener)
+    }
+
+    @Test
     fun an_address_outside_the_data_path_is_not_dialled() {
         far.aware.interfere = { if (DialMessage.parse(it) is DialMessage.Listening) it.copyOf(7) + byteArrayOf(127, 0, 0, 2) else it }
         assertThat(failureOf(dialler.dial(listener))).contains("outside")
@@ -53,6 +63,7 @@ class WifiAwareTest : RadioFixture() {
         near.aware.refuses = false
         connectivity.isFull = true
         assertThat(failureOf(dialler.dial(listener))).contains("no room")
+        waitUntil { connectivity.requests.isEmpty() }
         connectivity.isFull = false
         dialler.connect(listener)
         dialler.awaitHealth()

@@ -27,7 +27,7 @@ internal class AwareDial(
             onIgnored()
             throw IOException("the device is out of range")
         }
-        val path = DataPath(driver, link, session, peer)
+        val path = AwareNetwork.toPeer(driver, session, peer).pathFor(link)
         val endpoint = repeatRequestUntil(listening) ?: throw IOException("setting up the Wi-Fi Aware data path has timed out")
         return path.connect(endpoint.port, endpoint.address)
     }

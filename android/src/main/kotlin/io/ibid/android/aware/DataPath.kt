@@ -1,14 +1,6 @@
 package io.ibid.android.aware
 
-import android.net.ConnectivityManager
-import android.net.LinkProperties
 import android.net.Network
-import android.net.NetworkCapabilities
-import android.net.NetworkRequest
-import android.net.NetworkSpecifier
-import android.net.wifi.aware.DiscoverySession
-import android.net.wifi.aware.PeerHandle
-import android.os.Build
 import io.ibid.android.log
 import io.ibid.android.radio.Link
 import io.ibid.android.radio.NoResponseException
@@ -21,10 +13,11 @@ import java.net.InetSocketAddress
 import java.net.NetworkInterface
 import java.net.ServerSocket
 import java.net.Socket
+import java.util.concurrent.CompletableFuture
 
-/** The network between two devices, for as long as its [link] lasts. It has no key, because TLS runs on it. Its methods block. */
-internal class DataPath(private val driver: AwareDriver, private val link: Link, session: DiscoverySession, peer: PeerHandle) {
-    private class Established(val network: Network, val interfaceName: String, val ownAddress: InetAddress) {
+/** The TCP connection of one [link] on an [AwareNetwork]. Its methods block. */
+internal class DataPath(private val driver: AwareDriver, private val link: Link, private val established: CompletableFuture<Established>) {
+    class Established(val network: Network, val interfaceName: String, val ownAddress: InetAddress) {
         /** A link-local address is valid only with its interface. */
         fun scoped(address: ByteArray): InetAddress {
             val plain = InetAddress.getByAddress(address)
@@ -34,23 +27,11 @@ internal class DataPath(private val driver: AwareDriver, private val link: Link,
         }
     }
 
-    private val established = link.newEvent<Established>()
-
-    init {
-        val connectivity = driver.context.getSystemService(ConnectivityManager::class.java)
-        val request = NetworkRequest.Builder()
-            .addTransportType(NetworkCapabilities.TRANSPORT_WIFI_AWARE)
-            .setNetworkSpecifier(specifierOf(session, peer))
-        val callback = Callback()
-        connectivity.requestNetwork(request.build(), callback)
-        link.onEnd { connectivity.unregisterNetworkCallback(callback) }
-    }
-
     /** Accepts one connection, on a new port that no other network can reach. */
     fun accept(onListening: (port: Int, address: ByteArray) -> Unit): DittoByteStream {
         val path = awaitPath()
         return link.own(retrying { ServerSocket(0, 1, path.scoped(path.ownAddress.address)) }).use { server ->
-            server.soTimeout = driver.timeoutMs.toInt()
+            server.soTimeout = 2 * driver.timeoutMs.toInt() // the dialler may have yet to join the network
             onListening(server.localPort, path.ownAddress.address)
             streamOf(link.own(server.accept()))
         }
@@ -72,14 +53,6 @@ internal class DataPath(private val driver: AwareDriver, private val link: Link,
             link.awaitBlocking("connecting over Wi-Fi Aware", driver.timeoutMs) { socket.connect(InetSocketAddress(remote, port)) }
             streamOf(socket)
         }
-    }
-
-    /** From API 29 on, the old method throws. This module compiles against API 26, so it calls the public builder by name. */
-    private fun specifierOf(session: DiscoverySession, peer: PeerHandle): NetworkSpecifier {
-        if (Build.VERSION.SDK_INT < BUILDER_API) return session.createNetworkSpecifierOpen(peer)
-        val type = Class.forName("android.net.wifi.aware.WifiAwareNetworkSpecifier\$Builder")
-        val builder = type.getConstructor(DiscoverySession::class.java, PeerHandle::class.java).newInstance(session, peer)
-        return type.getMethod("build").invoke(builder) as NetworkSpecifier
     }
 
     private fun awaitPath() = established.await("setting up the Wi-Fi Aware data path", driver.timeoutMs)
@@ -104,20 +77,7 @@ internal class DataPath(private val driver: AwareDriver, private val link: Link,
         return call()
     }
 
-    private inner class Callback : ConnectivityManager.NetworkCallback() {
-        /** Follows every `onAvailable`. */
-        override fun onLinkPropertiesChanged(network: Network, properties: LinkProperties) {
-            val address = properties.linkAddresses.map { it.address }.maxByOrNull { it.isLinkLocalAddress } ?: return
-            established.complete(Established(network, properties.interfaceName ?: return, address))
-        }
-
-        override fun onUnavailable() = link.end("Android has refused a Wi-Fi Aware data path; an adapter may have no room for another")
-
-        override fun onLost(network: Network) = link.end("the Wi-Fi Aware data path is lost")
-    }
-
     private companion object {
-        const val BUILDER_API = 29
         const val RETRIES = 8
         const val RETRY_MS = 500L
 

@@ -38,6 +38,8 @@ internal class Publisher(private val driver: AwareDriver, private val links: Lin
         PublishConfig.Builder().setServiceName(AwareDriver.SERVICE_NAME).setServiceSpecificInfo(advertisement).build()
 
     private inner class Publication(private var published: ByteArray) : Discovery(driver.thread, retry) {
+        private var shared: AwareNetwork? = null
+
         fun update(advertisement: ByteArray) {
             val running = session as? PublishDiscoverySession ?: return
             if (!advertisement.contentEquals(published)) running.updatePublish(configOf(advertisement))
@@ -50,12 +52,21 @@ internal class Publisher(private val driver: AwareDriver, private val links: Lin
             when {
                 dial in responses -> responses.getValue(dial).repeat()
                 dial in finishedDials || responses.size == RESPONSES_MAX -> DialMessage.Rejected(dial).send(session, peer)
-                else -> responses[dial] = Response(session, peer, dial).also { startThread("ibid-wifi-aware-accept", it) }
+                else -> {
+                    shared = shared ?: AwareNetwork.toAnyPeer(driver, session)
+                    val network = shared ?: AwareNetwork.toPeer(driver, session, peer)
+                    responses[dial] = Response(session, peer, dial, network).also { startThread("ibid-wifi-aware-accept", it) }
+                }
             }
         }
     }
 
-    private inner class Response(private val session: DiscoverySession, private val peer: PeerHandle, private val dial: Int) : Runnable {
+    private inner class Response(
+        private val session: DiscoverySession,
+        private val peer: PeerHandle,
+        private val dial: Int,
+        private val network: AwareNetwork,
+    ) : Runnable {
         private var latest: DialMessage? = null
 
         fun repeat() = latest?.send(session, peer)
@@ -63,7 +74,7 @@ internal class Publisher(private val driver: AwareDriver, private val links: Lin
         override fun run() {
             try {
                 links.open { link ->
-                    val path = DataPath(driver, link, session, peer)
+                    val path = network.pathFor(link)
                     send(DialMessage.Ready(dial))
                     onAccepted(path.accept { port, address -> send(DialMessage.Listening(dial, port, address)) })
                 }

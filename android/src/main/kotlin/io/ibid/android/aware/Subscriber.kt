@@ -81,7 +81,7 @@ internal class Subscriber(private val driver: AwareDriver, private val links: Li
             if (advertisement?.size == DittoRadio.ADVERTISEMENT_BYTES && !hasEnded) {
                 // A device that publishes anew has a new PeerHandle.
                 val handle = findHandle { it.peer == peer || it.advertisement.contentEquals(advertisement) } ?: "aware-${++handles}"
-                sightings.update(handle) { Sighting(peer, advertisement) }
+                sightings.put(handle, Sighting(peer, advertisement))
                 onSeen(handle, advertisement.clone())
             }
         }

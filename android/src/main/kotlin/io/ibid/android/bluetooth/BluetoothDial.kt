@@ -9,13 +9,9 @@ import io.ibid.peer.radio.gatt.GattProfile
 import io.ibid.transports.DittoByteStream
 import java.io.IOException
 import java.io.InterruptedIOException
-import java.util.concurrent.atomic.AtomicInteger
 
 /** Only the scanned [device] knows that its address is a random one. */
-internal class Sighting(val device: BluetoothDevice, val advertisement: ByteArray) {
-    /** How many channels in a row have delivered no byte. Between some phones a channel opens, and then carries nothing. */
-    val unprovenChannels = AtomicInteger()
-}
+internal class Sighting(val device: BluetoothDevice, val advertisement: ByteArray)
 
 /** Connects by GATT, reads the PSM, and opens a channel or else a stream over GATT. The dialling thread only. */
 internal class BluetoothDial(
@@ -30,9 +26,11 @@ internal class BluetoothDial(
         val (service, info) = findService(client)
         val psm = GattProfile.psm(info)
         client.accelerate()
-        while (L2cap.isSupported && psm != GattProfile.NO_PSM && sighting.unprovenChannels.getAndIncrement() < CHANNELS_MAX) {
-            openChannel(psm)?.let { return it }
-            link.pause(SETTLE_MS)
+        if (L2cap.isSupported && psm != GattProfile.NO_PSM && !driver.silentChannels.compareAndSet(CHANNELS_MAX, CHANNELS_MAX - 1)) {
+            repeat(CHANNELS_MAX) {
+                openChannel(psm)?.let { return it }
+                link.pause(SETTLE_MS)
+            }
         }
         return client.openStream(service, mtu).let { DittoByteStream(it.input(), it.output()) }
     }
@@ -68,7 +66,9 @@ internal class BluetoothDial(
         return try {
             val socket = attempt.own(L2cap.newSocket(sighting.device, psm))
             attempt.awaitBlocking("opening an L2CAP channel", driver.timeoutMs / CHANNELS_MAX, socket::connect)
-            L2cap.streamOf(socket, link) { sighting.unprovenChannels.set(0) }
+            driver.silentChannels.incrementAndGet()
+            val firstByte = link.newEvent<Unit>().apply { thenRun { driver.silentChannels.set(0) } }
+            L2cap.streamOf(socket, link) { firstByte.complete(Unit) }
         } catch (e: IOException) {
             log.debug("An L2CAP channel failed: {}", e.message)
             attempt.end(Link.CLOSED)

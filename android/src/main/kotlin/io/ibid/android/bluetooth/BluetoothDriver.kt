@@ -14,6 +14,7 @@ import io.ibid.transports.DittoRadio
 import io.ibid.transports.DittoRadio.Problem
 import io.ibid.transports.DittoRadio.ScanMode
 import java.util.concurrent.TimeUnit
+import java.util.concurrent.atomic.AtomicInteger
 import java.util.concurrent.locks.ReentrantLock
 
 /**
@@ -29,6 +30,12 @@ internal class BluetoothDriver(context: Context, val timeoutMs: Long = 10_000) :
     private val scanner by lazy { Scanner(this, ::onSeen) }
     private val sightings = Sightings<Sighting>()
     private val dialLock = ReentrantLock(true)
+
+    /**
+     * Between some phones a channel opens, and then carries nothing. After two such channels in a row, every second dial uses GATT. The
+     * count is not per device, because a device may have a new address at each dial.
+     */
+    val silentChannels = AtomicInteger()
 
     override fun open(listener: DittoRadio.Listener) = open(listener, DittoRadio.Settings.DEFAULT)
 
@@ -71,7 +78,7 @@ internal class BluetoothDriver(context: Context, val timeoutMs: Long = 10_000) :
     /** The databases of one device may share an address, so the handle has the advertisement too. */
     private fun onSeen(device: BluetoothDevice, advertisement: ByteArray, rssi: Int) {
         val handle = "${device.address}/${Integer.toHexString(advertisement.contentHashCode())}"
-        sightings.update(handle) { it ?: Sighting(device, advertisement) }
+        sightings.put(handle, Sighting(device, advertisement))
         radios.filter { it.scanMode != ScanMode.OFF }.forEach { it.listener.onSeen(handle, advertisement.clone(), rssi) }
     }
 

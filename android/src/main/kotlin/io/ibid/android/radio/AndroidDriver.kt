@@ -75,7 +75,7 @@ internal abstract class AndroidDriver(val context: Context, threadName: String, 
     }
 
     companion object {
-        /** The oldest phones allow seven Bluetooth links, and have no error for an eighth. Wi-Fi Aware allows about as many. */
+        /** The oldest phones allow seven Bluetooth links, and have no error for an eighth. Wi-Fi Aware may refuse a link sooner. */
         const val LINKS_MAX = 7
     }
 }

@@ -7,8 +7,9 @@ internal class Sightings<T : Any> {
     private val byHandle = LinkedHashMap<String, T>()
 
     @Synchronized
-    fun update(handle: String, change: (T?) -> T) {
-        byHandle[handle] = change(byHandle.remove(handle))
+    fun put(handle: String, sighting: T) {
+        byHandle -= handle
+        byHandle[handle] = sighting
         if (byHandle.size > SIZE_MAX) byHandle.remove(byHandle.keys.first())
     }
 
