@@ -27,7 +27,7 @@ class RollingUpgradeTest {
 
     @Test
     void a_rolling_upgrade_loses_nothing_and_both_releases_follow_each_other() throws Exception {
-        String released = ReleasedBuild.classPath(folder);
+        String released = ReleasedBuild.V0_2_0.classPath(folder);
         System.out.println("logging to " + folder);
         LocalKafka kafka = LocalKafka.start(folder.resolve("kafka"), 1);
         try (LocalCluster cluster =

@@ -1,5 +1,7 @@
 package io.ibid.acceptance.processes;
 
+import static io.ibid.acceptance.releases.ReleasedBuild.V0_1_0;
+import static io.ibid.acceptance.releases.ReleasedBuild.V0_2_0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
@@ -7,33 +9,63 @@ import io.ibid.acceptance.releases.ReleasedBuild;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.testkit.Wait;
+import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Processes of release 0.2.0, which know neither the challenge nor the secret of a login, find and sync with those of this build. */
+/**
+ * Processes of the releases, which know neither the challenge nor the secret of a login, find and sync with those of this build. In a chain, a
+ * released peer dials one peer of this build and is dialled by another, so documents arrive only if both directions work.
+ */
 @Tag("long")
 final class ReleasedPeersTest {
-    private static String released;
+    private static final String CURRENT = Launched.CLASS_PATH;
+
+    @TempDir
+    static Path builds;
+
+    /** How small peers link. */
+    enum Link {
+        TCP,
+        WEBSOCKET;
+
+        List<String> listen(String address) {
+            if (this == TCP) {
+                return List.of("--listen=" + address, "--http=127.0.0.1:0");
+            }
+            return address.startsWith("127.")
+                    ? List.of("--http=" + address)
+                    : List.of("--http=" + address, "--plain-http");
+        }
+
+        String connect(String address) {
+            return "--connect=" + (this == TCP ? "" : "ws://") + address;
+        }
+    }
 
     private final List<Node> nodes = new ArrayList<>();
     private VirtualNetwork network;
+
+    /** If set, all nodes run on this host, which has only loopback. */
+    private VirtualNetwork.@Nullable Host onlyHost;
+
     private int orders;
 
     @TempDir
     Path folder;
-
-    @BeforeAll
-    static void buildRelease(@TempDir Path build) throws Exception {
-        released = ReleasedBuild.classPath(build);
-    }
 
     @BeforeEach
     void createNetwork() throws Exception {
@@ -48,19 +80,70 @@ final class ReleasedPeersTest {
         }
     }
 
-    /** The first node has the address 10.9.0.1, the second 10.9.0.2, and so on. */
+    /** The IP address of the node that starts next. */
+    private String nextIp() {
+        return onlyHost == null ? "10.9.0." + (nodes.size() + 1) : "127.0.0.1";
+    }
+
     private Node start(String build, List<String> command) throws Exception {
-        VirtualNetwork.Host host = network.host();
-        host.connect("eth0", "shop", "10.9.0." + (nodes.size() + 1) + "/24");
+        VirtualNetwork.Host host = onlyHost;
+        if (host == null) {
+            host = network.host();
+            host.connect("eth0", "shop", nextIp() + "/24");
+        }
         nodes.add(new Node("node-" + nodes.size(), host, folder, build, command));
         return nodes.getLast();
     }
 
-    private Node peer(String build, String... options) throws Exception {
-        List<String> command =
-                new ArrayList<>(List.of("peer", "--http=127.0.0.1:0", "--subscribe=SELECT * FROM orders"));
+    private Node server(String build) throws Exception {
+        return start(
+                build, List.of("serve", "--http=" + nextIp() + ":4443", "--peer=127.0.0.1:0", "--dev-token=token"));
+    }
+
+    private static List<String> peerCommand(List<String> credential) {
+        List<String> command = new ArrayList<>(List.of("peer", "--subscribe=SELECT * FROM orders"));
+        command.addAll(credential);
+        return command;
+    }
+
+    private Node peer(String build, List<String> credential, String... options) throws Exception {
+        List<String> command = peerCommand(credential);
+        command.add("--http=127.0.0.1:0");
         command.addAll(List.of(options));
         return start(build, command);
+    }
+
+    /** Three peers, of which each dials the one before it. The second is of the release. */
+    private Node[] chain(ReleasedBuild release, Link link, List<String> credential) throws Exception {
+        List<Node> chain = new ArrayList<>();
+        List<String> dial = List.of();
+        for (String build : List.of(CURRENT, release.classPath(builds), CURRENT)) {
+            String address = nextIp() + ":" + (4040 + nodes.size());
+            List<String> command = peerCommand(credential);
+            command.addAll(link.listen(address));
+            command.addAll(dial);
+            chain.add(start(build, command));
+            dial = List.of(link.connect(address));
+        }
+        return chain.toArray(Node[]::new);
+    }
+
+    private List<String> sharedKey() throws IOException {
+        return List.of("--shared-key=" + Files.writeString(folder.resolve("key.pem"), SharedKey.generatePem()));
+    }
+
+    private static List<String> loginAt(Node server) {
+        URI url = server.process().url();
+        return url.getScheme().equals("https")
+                ? List.of("--connect=" + url, "--dev-token=token", "--ca=" + server.caFile())
+                : List.of("--connect=" + url, "--dev-token=token");
+    }
+
+    /** Sync alone would also work if only one of them could read the other's announcement. */
+    private static void assertHearEachOther(Node first, Node second) {
+        for (Node node : List.of(first, second)) {
+            node.await("a neighbour", () -> node.lan().get("neighbours").equals(Value.of(1)));
+        }
     }
 
     private void assertSync(Node... peers) throws Exception {
@@ -76,41 +159,96 @@ final class ReleasedPeersTest {
         assertThat(node.process().terminate(Wait.LIMIT)).isZero();
     }
 
-    @Test
-    void with_a_shared_key_either_release_dials_the_other_unless_privacy_is_strict() throws Exception {
-        String key = "--shared-key=" + Files.writeString(folder.resolve("key.pem"), SharedKey.generatePem());
-        Node listener = peer(Launched.CLASS_PATH, key, "--listen=0.0.0.0:4040");
-        Node old = peer(released, key, "--listen=0.0.0.0:4040", "--connect=10.9.0.1:4040");
-        assertSync(listener, old, peer(Launched.CLASS_PATH, key, "--connect=10.9.0.2:4040"));
+    @ParameterizedTest
+    @CsvSource({"V0_1_0, TCP", "V0_2_0, TCP", "V0_2_0, WEBSOCKET"})
+    void with_a_shared_key_either_release_dials_the_other_unless_privacy_is_strict(ReleasedBuild release, Link link)
+            throws Exception {
+        Node[] chain = chain(release, link, sharedKey());
+        Node listener = chain[0];
+        Node old = chain[1];
+        Node dialler = chain[2];
+        assertSync(chain);
         assertThat(listener.process().log()).doesNotContain("rejected");
 
-        listener.execute("ALTER SYSTEM SET transports_strict_privacy = true");
+        listener.process().kill();
+        listener.restart();
+        assertSync(chain);
+
+        for (Node node : List.of(listener, dialler)) {
+            node.execute("ALTER SYSTEM SET transports_strict_privacy = true");
+        }
         stop(old);
         old.restart();
         listener.process().awaitLog("turn transports_strict_privacy off");
+        assertSync(old, dialler);
+    }
+
+    /** Release 0.1.0 has no certificates of logins. */
+    @ParameterizedTest
+    @EnumSource
+    void with_a_login_either_release_dials_the_other_without_their_server(Link link) throws Exception {
+        Node server = server(CURRENT);
+        Node[] chain = chain(V0_2_0, link, loginAt(server));
+        assertSync(nodes.toArray(Node[]::new));
+        stop(server);
+
+        assertSync(chain);
+    }
+
+    /** That release has no TLS inside a WebSocket, so the peers use a development login. */
+    @Test
+    void a_websocket_of_the_first_release_links_on_loopback() throws Exception {
+        onlyHost = network.host();
+
+        assertSync(chain(V0_1_0, Link.WEBSOCKET, sharedKey()));
     }
 
     @Test
-    void logins_that_either_release_has_issued_or_stored_meet_without_their_server() throws Exception {
-        Node server =
-                start(released, List.of("serve", "--http=10.9.0.1:4443", "--peer=127.0.0.1:0", "--dev-token=token"));
-        String[] login = {"--lan", "--connect=https://10.9.0.1:4443", "--dev-token=token", "--ca=" + server.caFile()};
-        Node ofOldServer = peer(Launched.CLASS_PATH, login);
+    void the_first_release_logs_in_and_grants_logins() throws Exception {
+        onlyHost = network.host();
+        Node server = server(V0_1_0.classPath(builds));
+        Node recent = peer(CURRENT, loginAt(server));
+        assertSync(server, recent);
+        stop(server);
+
+        server.upgrade();
+        assertSync(server, recent, peer(V0_1_0.classPath(builds), loginAt(server)));
+    }
+
+    /** Release 0.1.0 has no discovery. */
+    @Test
+    void peers_with_a_shared_key_find_each_other_on_loopback() throws Exception {
+        onlyHost = network.host();
+        List<String> key = sharedKey();
+        Node old = peer(V0_2_0.classPath(builds), key, "--lan");
+        Node recent = peer(CURRENT, key, "--lan");
+
+        assertSync(old, recent);
+        assertHearEachOther(old, recent);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void logins_that_either_release_has_issued_or_stored_meet_without_their_server(boolean isOnLoopback)
+            throws Exception {
+        onlyHost = isOnLoopback ? network.host() : null;
+        String released = V0_2_0.classPath(builds);
+        Node server = server(released);
+        List<String> login = loginAt(server);
+        Node ofOldServer = peer(CURRENT, login, "--lan");
         assertSync(server, ofOldServer);
         stop(ofOldServer);
         stop(server);
         server.upgrade();
-        Node old = peer(released, login);
-        Node recent = peer(Launched.CLASS_PATH, login);
+        Node old = peer(released, login, "--lan");
+        Node recent = peer(CURRENT, login, "--lan");
         assertSync(server, old, recent);
         stop(server);
 
         stop(recent);
         recent.restart();
         assertSync(old, recent);
-        for (Node node : List.of(old, recent)) {
-            node.await("a neighbour", () -> node.lan().get("neighbours").equals(Value.of(1)));
-        }
+        assertHearEachOther(old, recent);
         stop(old);
         old.upgrade();
         assertSync(old, recent);

@@ -8,21 +8,28 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** The command line of release 0.2.0. */
-public final class ReleasedBuild {
-    private static final String RELEASE = "8ffc6b6b";
+/** The command line of a release. */
+public enum ReleasedBuild {
+    V0_1_0("0.1.0", "addb5be1"),
+    V0_2_0("0.2.0", "8ffc6b6b");
 
-    private ReleasedBuild() {}
+    private final String version;
+    private final String commit;
 
-    /** Builds the release from the repository's history, unless {@code -Dibid.release=DIR} names a checkout of it. */
-    public static String classPath(Path folder) throws Exception {
-        Path checkout = Path.of(
-                System.getProperty("ibid.release", folder.resolve("release").toString()));
+    ReleasedBuild(String version, String commit) {
+        this.version = version;
+        this.commit = commit;
+    }
+
+    /** Builds the release from the repository's history, once for each folder, unless {@code -Dibid.release.VERSION=DIR} names a checkout of it. */
+    public String classPath(Path folder) throws Exception {
+        Path checkout = Path.of(System.getProperty(
+                "ibid.release." + version, folder.resolve(version).toString()));
         if (!Files.exists(checkout)) {
-            Path archive = folder.resolve("release.tar");
-            Command.Result export = Command.of("git", "-C", "..", "archive", "--output=" + archive, RELEASE)
+            Path archive = folder.resolve(version + ".tar");
+            Command.Result export = Command.of("git", "-C", "..", "archive", "--output=" + archive, commit)
                     .run();
-            assumeTrue(export.code() == 0, "the repository lacks the commit " + RELEASE + ": " + export.output());
+            assumeTrue(export.code() == 0, "the repository lacks the commit " + commit + ": " + export.output());
             Command.of("tar", "-xf", archive, "-C", Files.createDirectory(checkout))
                     .output();
         }
