@@ -7,6 +7,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.transport.login.Login;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.server.Server;
@@ -137,12 +138,9 @@ final class BackupCredentialsTest {
         return ((Value.Text) created.get("key")).value();
     }
 
-    private String logIn() throws IOException {
+    private Login logIn() throws IOException {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
-            return device.sync()
-                    .logins()
-                    .login(ServerAddress.parse(url()), Logins.DEVELOPMENT, "token")
-                    .credential();
+            return device.sync().logins().login(ServerAddress.parse(url()), Logins.DEVELOPMENT, "token");
         }
     }
 
@@ -223,7 +221,8 @@ final class BackupCredentialsTest {
         ibid("authority", "rotate", "--url", url(), "--api-key", operator);
         String state = ibid("authority", "retire", "--url", url(), "--api-key", operator);
         assertThat(state).contains("state: stable", "generation: 1").doesNotContain("CERTIFICATE");
-        String login = logIn();
+        Login before = logIn();
+        String login = before.credential();
         String firstOperator = operator;
         post(
                 admin,
@@ -238,6 +237,9 @@ final class BackupCredentialsTest {
                         "generated operator key",
                         "--void-credentials");
         assertThat(List.of(status(admin), status(login), status(firstOperator))).containsOnly(200);
+        assertThat(logIn().peerCredential().discoverySecret())
+                .isNotNull()
+                .isEqualTo(before.peerCredential().discoverySecret());
         assertThat(get("/api/v5/audit"))
                 .containsOnlyOnce("\"ann\"")
                 .containsOnlyOnce("\"ben\"")
@@ -247,7 +249,7 @@ final class BackupCredentialsTest {
         assertThat(restore("voided", "--void-credentials"))
                 .contains("demo: voided the API key ann", "other: revoked every login", "demo: reset the setting");
         assertThat(List.of(status(admin), status(login), status(firstOperator))).containsOnly(401);
-        assertThat(status(logIn())).isEqualTo(200);
+        assertThat(status(logIn().credential())).isEqualTo(200);
         assertThat(get("/other/api/v5/keys")).doesNotContain("ben");
         assertThat(ibid("authority", "show", "--url", url(), "--api-key", operator))
                 .isEqualTo(state);

@@ -20,10 +20,14 @@ import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.transport.login.Logins;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.testkit.Planted;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,6 +40,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import javax.crypto.SecretKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -99,7 +104,7 @@ class ClusterNodeTest {
 
     @Test
     @Tag("long")
-    void a_rotation_reaches_the_listener_of_every_server_and_survives_a_failover() {
+    void a_rotation_reaches_the_listener_of_every_server_and_survives_a_failover() throws IOException {
         String authority = "/api/v5/auth/authority";
         Node a = cluster.start("a");
         Node b = cluster.start("b");
@@ -107,8 +112,10 @@ class ClusterNodeTest {
         for (Node node : List.of(a, b)) {
             Wait.until(() -> listenerAuthority(node), rotated.get("certificate")::equals);
         }
+        List<SecretKey> secrets = discoverySecrets(a);
         a.stop();
         assertThat(b.json("GET", authority, "")).isEqualTo(rotated);
+        assertThat(discoverySecrets(b)).hasSize(2).isEqualTo(secrets);
         Value.Struct retired = b.json("POST", authority + "/retire", "");
 
         Node returned = cluster.start("a");
@@ -208,6 +215,18 @@ class ClusterNodeTest {
     private static String createKey(Node node, String name) {
         String body = "{\"name\": \"" + name + "\", \"role\": \"read\"}";
         return ((Value.Text) node.json("POST", "/shop/api/v5/keys", body).get("key")).value();
+    }
+
+    /** What a device gets with a login at this server. */
+    private static List<SecretKey> discoverySecrets(Node node) throws IOException {
+        try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(null, "demo"))) {
+            PeerCredential login = device.sync()
+                    .logins()
+                    .login(ServerAddress.parse("http://127.0.0.1:" + node.server.port()), Logins.DEVELOPMENT, "token")
+                    .peerCredential();
+            assertThat(login.discoverySecret()).isNotNull();
+            return login.discoverySecrets();
+        }
     }
 
     private static Value listenerAuthority(Node node) {

@@ -105,4 +105,21 @@ final class NeighbourFileTest {
         assertThat(restarted.moveTo(Set.of("10.2.0.1"))).isTrue();
         assertThat(restarted.port()).isZero();
     }
+
+    /** Release 0.2.0 has stored no hosts. */
+    @Test
+    void the_file_keeps_its_bytes_with_and_without_hosts() throws IOException {
+        String stored = """
+                {"hosts":["10.0.0.9","10.1.0.9"],"neighbours":[{"addresses":["10.0.0.1:4040","[fe80::1%eth0]:1"],"heardAt":3600000,\
+                "peer":"pkAAAAAQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA","syncGroup":7}],"port":4000}""";
+        Set<String> hosts = Set.of("10.0.0.9", "10.1.0.9");
+        Files.createDirectories(path().getParent());
+        Files.writeString(path(), stored.replaceFirst("\"hosts\":.*?],", ""));
+
+        assertThat(new NeighbourFile(path(), DataCipher.NONE).moveTo(hosts)).isFalse();
+
+        assertThat(path()).hasContent(stored);
+        assertThat(new NeighbourFile(path(), DataCipher.NONE).hosts()).isEqualTo(hosts);
+        assertThat(remembered()).containsExactly(neighbour(1));
+    }
 }

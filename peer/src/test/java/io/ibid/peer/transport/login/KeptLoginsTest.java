@@ -12,8 +12,10 @@ import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.PeerCredential;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -124,5 +126,25 @@ class KeptLoginsTest {
             assertThat(same.leftMs(nowMs + 1)).isZero();
             assertThat(same.leftMs(-1)).isZero();
         }
+    }
+
+    /** The fixture is from the overlap of a rotation, and never changes. */
+    @Test
+    void a_stored_login_keeps_its_bytes_and_the_secret_of_each_authority() throws IOException {
+        byte[] stored;
+        try (InputStream fixture = KeptLoginsTest.class.getResourceAsStream("logins-0.3.0.json")) {
+            stored = fixture.readAllBytes();
+        }
+        Path file = Files.write(directory.resolve("logins"), stored);
+
+        Login login = Objects.requireNonNull(open().get(SERVER));
+
+        assertThat(Objects.requireNonNull(login.peerCredential()).discoverySecrets())
+                .map(secret -> Base64.getEncoder().encodeToString(secret.getEncoded()))
+                .containsExactly(
+                        "+j3zAOUVkP+UsCF9AYo5fJ1Nw++OeO/nbfVXoMxmBUo=", "CJ5ceLloQTv2k1OlQOCyq1h1NWtY1AtSMP/72CruWSk=");
+        Files.delete(file);
+        open().put(SERVER, login);
+        assertThat(file).hasBinaryContent(stored);
     }
 }

@@ -35,8 +35,8 @@ class ServerNameTest {
     void the_certificate_must_name_the_host_of_the_url(String host) throws Exception {
         assertThat(status(host, host)).isEqualTo(204);
         assertThatThrownBy(() -> status(host, "other.example"))
-                .satisfies(
-                        failure -> assertThat(NetworkErrors.describe(failure)).contains("certificate is not trusted"));
+                .satisfies(failure -> assertThat(NetworkErrors.describe(failure))
+                        .contains("the server's certificate is not trusted"));
     }
 
     private static int status(String dialled, String certified) throws Exception {
