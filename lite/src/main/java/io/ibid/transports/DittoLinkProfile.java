@@ -9,6 +9,6 @@ public enum DittoLinkProfile {
     LAN,
     /** Like {@link #LAN}, but used only while there is no such link. */
     WEBSOCKET,
-    /** For radios and serial lines: frames of about 512 bytes, larger batches, and a link that is silent for 30 s counts as dead. */
+    /** For radios and serial lines: packets of about 512 bytes, larger batches, and a link that is silent for 30 s counts as dead. */
     BLUETOOTH_LE
 }

@@ -150,7 +150,7 @@ class SlowLinkTest extends SessionFixture {
         lab.run(30_000);
         assertThat(Lab.knows(device, "cars", "id-100399")).isTrue();
         assertThat(lab.labels()).doesNotContain("HELLO");
-        assertThat(lab.sent).allMatch(frame -> frame.bytes() < 600);
+        assertThat(lab.sent).allMatch(frame -> frame.bytes() < 1_530);
 
         route.setUp(false);
         lab.run(31_000);

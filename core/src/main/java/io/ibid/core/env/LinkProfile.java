@@ -10,7 +10,7 @@ public enum LinkProfile {
     /** A WebSocket, which often leads through proxies or the internet. A proxy's TLS records hide the progress of a large frame. */
     WEBSOCKET(Integer.MAX_VALUE, Long.MAX_VALUE, 4 << 10, 0, 100),
     /** A radio or a serial line of some 20 kB/s, which may stall for seconds. */
-    BLUETOOTH_LE(512, 64 << 10, 16 << 10, 100, 250);
+    BLUETOOTH_LE(1_440, 64 << 10, 16 << 10, 100, 250);
 
     private final int frameBytes;
     private final long creditBytes;

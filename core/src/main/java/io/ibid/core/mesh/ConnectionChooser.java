@@ -302,6 +302,10 @@ public final class ConnectionChooser {
         switch (move) {
             case Drop(PeerKey peer, String text) -> links.drop(peer, text);
             case Dial(DiscoveredPeer peer) -> {
+                DialGate gate = gates.get(peer.source());
+                if (gate != null && !gate.confirmDial(peer.candidate())) {
+                    return;
+                }
                 log.debug(
                         "Dialing the discovered peer at {}: {}",
                         peer.candidate().addresses(),

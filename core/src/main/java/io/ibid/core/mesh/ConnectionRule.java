@@ -248,10 +248,9 @@ final class ConnectionRule {
         }
         int hopsMax = isSparse ? 2 : 3;
         return first(
-                optional(option -> paths.hopsTo(option.node()) > hopsMax),
+                optional(option -> !option.isWeak() && paths.hopsTo(option.node()) > hopsMax),
                 Comparator.comparingInt((Option option) -> option.peer().failures())
                         .thenComparingInt(option -> -option.profile().rank())
-                        .thenComparing(Option::isWeak)
                         .thenComparing(option -> !paths.sharesDocumentsWith(option.node()))
                         .thenComparingInt(option -> -paths.hopsTo(option.node()))
                         .thenComparing(BEST_FIRST));

@@ -10,6 +10,9 @@ interface DialGate {
     /** The earliest time for a dial; {@link Long#MAX_VALUE} if that is unknown. */
     long opensAtMs(Candidate candidate);
 
+    /** Precedes a dial. If it returns false, the gate stays shut until the source has heard the candidate again. */
+    boolean confirmDial(Candidate candidate);
+
     /** Whether a link to the candidate is likely to break soon. */
     boolean isWeak(Candidate candidate);
 }

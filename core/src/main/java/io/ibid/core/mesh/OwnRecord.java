@@ -7,8 +7,10 @@ import io.ibid.core.env.Offload;
 import io.ibid.core.env.Signatures;
 import io.ibid.core.env.Timers;
 import io.ibid.core.mesh.PeerRecord.Version;
+import io.ibid.core.threshold.AirtimeThreshold;
 import io.ibid.core.threshold.ChannelThreshold;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -18,6 +20,9 @@ import org.slf4j.Logger;
  */
 final class OwnRecord {
     private static final Logger log = Logs.of(OwnRecord.class);
+
+    /** What the new records of all peers of a mesh with radios may add up to. */
+    private static final long RADIO_MESH_BYTES_PER_SECOND = 1_500;
 
     private enum Phase {
         /** The record is true, or its successor is scheduled. */
@@ -33,6 +38,7 @@ final class OwnRecord {
     private final Offload offload;
     private final Signatures signatures;
     private final Function<Version, PeerRecord> current;
+    private final IntSupplier peersSharingAirtime;
     private final Runnable onSigned;
     private @Nullable SignedRecord signed;
     private Phase phase = Phase.VALID;
@@ -41,8 +47,17 @@ final class OwnRecord {
     /** Also true while a record is being signed, so that records are signed in the order of their versions. */
     private boolean isScheduled;
 
-    /** @param current describes this peer as it is now */
-    OwnRecord(Env env, Offload offload, Function<Version, PeerRecord> current, Runnable onSigned) {
+    /**
+     * @param current describes this peer as it is now
+     * @param peersSharingAirtime the size of the mesh if this peer has a Bluetooth link, and else 0
+     */
+    OwnRecord(
+            Env env,
+            Offload offload,
+            Function<Version, PeerRecord> current,
+            IntSupplier peersSharingAirtime,
+            Runnable onSigned) {
+        this.peersSharingAirtime = peersSharingAirtime;
         this.clock = env.clock();
         this.timers = env.timers();
         this.offload = offload;
@@ -92,8 +107,17 @@ final class OwnRecord {
             isScheduled = true;
             long restMs = ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.value()
                     - ChannelThreshold.PRESENCE_OWN_INTERVAL_MS.cap(clock.monotonicMs() - signedAtMs);
-            timers.after(Math.max(ChannelThreshold.PRESENCE_BATCH_MS.value(), restMs), this::update);
+            timers.after(
+                    Math.max(ChannelThreshold.PRESENCE_BATCH_MS.value(), Math.max(restMs, radioRestMs())),
+                    this::update);
         }
+    }
+
+    /** Every record crosses every radio. So, as in RTCP, the interval grows with the mesh, and the traffic does not. */
+    private long radioRestMs() {
+        long meshBytes = signed == null ? 0 : (long) signed.size() * peersSharingAirtime.getAsInt();
+        long intervalMs = AirtimeThreshold.PRESENCE_INTERVAL_MS.cap(1_000 * meshBytes / RADIO_MESH_BYTES_PER_SECOND);
+        return signedAtMs + intervalMs - clock.monotonicMs();
     }
 
     private void update() {

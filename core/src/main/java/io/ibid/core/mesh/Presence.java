@@ -12,6 +12,7 @@ import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.PeerRecord.Version;
@@ -40,6 +41,7 @@ public final class Presence implements SideChannel {
     private final PeerKey own;
     private final boolean isServer;
     private final Clock clock;
+    private final Timers timers;
     private final Revocation.Lookup revocations;
     private final Roster roster;
     private final SignatureVerifier verifier;
@@ -66,11 +68,13 @@ public final class Presence implements SideChannel {
         this.own = own;
         this.isServer = isServer;
         this.clock = env.clock();
+        this.timers = env.timers();
         this.revocations = revocations;
         this.history = GraphHistory.empty(own);
         this.roster = new Roster(own, events);
         this.verifier = new SignatureVerifier(env.signatures(), offload, events);
-        this.ownRecord = new OwnRecord(env, offload, this::describe, this::onOwnRecordSigned);
+        this.ownRecord =
+                new OwnRecord(env, offload, this::describe, this::peersSharingAirtime, this::onOwnRecordSigned);
         this.relayTimer = new CoalescingTimer(env.timers(), () -> {
             ChannelThreshold.PRESENCE_BATCH_MS.expired();
             flush();
@@ -196,6 +200,12 @@ public final class Presence implements SideChannel {
                 own, version, Objects.requireNonNull(description), !servers.isEmpty(), connections(), details);
     }
 
+    private int peersSharingAirtime() {
+        return peers.stream().anyMatch(PresencePeer::isOverBluetooth)
+                ? graph.others().size() + 1
+                : 0;
+    }
+
     private void onOwnRecordSigned() {
         peers.forEach(peer -> peer.enqueue(own));
         flush();
@@ -230,7 +240,7 @@ public final class Presence implements SideChannel {
         if (isServer) {
             return new DeviceReport(this, link);
         }
-        PresencePeer peer = new PresencePeer(this, link);
+        PresencePeer peer = new PresencePeer(this, link, timers);
         peers.add(peer);
         addNeighbour(link);
         if (knowsAnybody()) {

@@ -3,16 +3,24 @@ package io.ibid.core.mesh;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Timers;
 import io.ibid.core.mesh.PeerRecord.Version;
+import io.ibid.core.threshold.AirtimeThreshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The presence protocol between two devices. Each side first sends the versions of the records that it has (KNOWN), and responds to the other's
- * KNOWN with the records that the other lacks. From then on it pushes new records. Loop only.
+ * KNOWN with the records that the other lacks. From then on it pushes new records.
+ *
+ * <p>Over Bluetooth, records leave in small bursts, so that no edit waits long behind them. A record that changes or arrives from the remote
+ * peer during the pause is sent once, or not at all. Loop only.
  */
 final class PresencePeer implements SideChannel.Handler {
+    private static final long BURST_INTERVAL_MS = 500;
+
     private enum Phase {
         /** Nothing was sent. New records are not queued, because the remote peer will request them with its KNOWN. */
         SILENT,
@@ -23,9 +31,12 @@ final class PresencePeer implements SideChannel.Handler {
     private final Presence presence;
     private final ChannelLink link;
     private final RecordQueue queue;
+    private final Timers timers;
     private Phase phase = Phase.SILENT;
+    private Timers.@Nullable Timer pause;
 
-    PresencePeer(Presence presence, ChannelLink link) {
+    PresencePeer(Presence presence, ChannelLink link, Timers timers) {
+        this.timers = timers;
         this.presence = presence;
         this.link = link;
         this.queue = new RecordQueue(link, presence::record);
@@ -37,13 +48,22 @@ final class PresencePeer implements SideChannel.Handler {
 
     @Override
     public void received(byte[] frame) {
-        for (PresenceMessage message : PresenceCodec.messages(frame, presence::isNews)) {
+        for (PresenceMessage message : PresenceCodec.messages(frame, this::noteReceived)) {
             switch (message) {
                 case PresenceMessage.Known known -> sendMissing(known.versions());
                 case PresenceMessage.News news -> presence.verifier().add(link, news.record());
             }
         }
         presence.verifier().start();
+    }
+
+    /** Returns whether the record is news. */
+    private boolean noteReceived(PeerKey owner, Version version) {
+        SignedRecord held = isOverBluetooth() ? presence.record(owner) : null;
+        if (held != null && !held.record().version().isAfter(version)) {
+            queue.remove(owner);
+        }
+        return presence.isNews(owner, version);
     }
 
     @Override
@@ -53,6 +73,9 @@ final class PresencePeer implements SideChannel.Handler {
 
     @Override
     public void closed() {
+        if (pause != null) {
+            pause.cancel();
+        }
         presence.disconnected(this);
     }
 
@@ -71,7 +94,24 @@ final class PresencePeer implements SideChannel.Handler {
         if (phase == Phase.SILENT && presence.knowsAnybody()) {
             sendKnown();
         }
-        queue.flush();
+        sendQueued();
+    }
+
+    boolean isOverBluetooth() {
+        return link.transport().equals(RadioScheduler.TRANSPORT);
+    }
+
+    private void sendQueued() {
+        if (!isOverBluetooth()) {
+            queue.flush();
+        } else if (pause == null && !queue.isEmpty()) {
+            AirtimeThreshold burst = AirtimeThreshold.PRESENCE_BURST_BYTES;
+            long bytes = Math.max(queue.sendBurst(burst), burst.value());
+            pause = timers.after(BURST_INTERVAL_MS * bytes / burst.value(), () -> {
+                pause = null;
+                sendQueued();
+            });
+        }
     }
 
     private void sendKnown() {
@@ -102,6 +142,6 @@ final class PresencePeer implements SideChannel.Handler {
                 queue.add(record.owner());
             }
         }
-        queue.flush();
+        sendQueued();
     }
 }

@@ -184,6 +184,7 @@ public final class RadioScheduler {
         private final Alarm nextReview = new Alarm(clock, chooser.timers(), this::review);
         private Map<String, LinkProfile> neighbors = new TreeMap<>();
         private long lastChangeMs = clock.monotonicMs();
+        private long searchesUntilMs = Long.MIN_VALUE;
         private Scan scan = Scan.OFF;
         private long scanSinceMs;
         private long listenedBeforeMs;
@@ -222,7 +223,11 @@ public final class RadioScheduler {
                 HeardDevice device = new HeardDevice(transport, profile, prefix, nowMs);
                 device.onSeen(handle, rssi, nowMs, listenedMs());
                 devices.put(device.address(), device);
-                lastChangeMs = nowMs;
+                if (known == null
+                        || ScanThreshold.FLICKER_MS.isExceededBy(
+                                nowMs - known.sighting().lastSeenMs())) {
+                    lastChangeMs = nowMs;
+                }
                 publish();
                 review();
             }
@@ -291,7 +296,12 @@ public final class RadioScheduler {
 
         private Scan chooseScan(long nowMs) {
             if (isDialing) {
+                searchesUntilMs = Long.MIN_VALUE;
                 return Scan.OFF;
+            }
+            if (nowMs < searchesUntilMs) {
+                nextReview.wakeAt(searchesUntilMs);
+                return Scan.CONTINUOUS;
             }
             if (neighbors.isEmpty() && !isInBackground) {
                 return Scan.CONTINUOUS;
@@ -357,6 +367,19 @@ public final class RadioScheduler {
         private boolean hasLinkAsGood(HeardDevice device) {
             LinkProfile link = neighbors.get(device.address());
             return link != null && link.rank() >= profile.rank();
+        }
+
+        /** A sighting of a low-power scan is good for planning, but its address may be gone. */
+        @Override
+        public boolean confirmDial(Candidate candidate) {
+            long nowMs = clock.monotonicMs();
+            HeardDevice device = devices.get(candidate.addresses().getFirst());
+            if (device != null && device.isFresh(nowMs, 1)) {
+                return true;
+            }
+            searchesUntilMs = nowMs + ScanThreshold.UNHEARD_MS.value();
+            review();
+            return false;
         }
 
         @Override

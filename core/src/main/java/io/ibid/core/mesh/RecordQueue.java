@@ -4,6 +4,7 @@ import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.LinkShare;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.threshold.Threshold;
 import io.ibid.core.value.ByteWriter;
 import java.util.LinkedHashSet;
 import java.util.function.Function;
@@ -38,7 +39,7 @@ final class RecordQueue {
             return;
         }
         while (!owners.isEmpty() && link.hasRoom()) {
-            sendFrame();
+            sendFrame(ChannelThreshold.PRESENCE_FRAME_BYTES);
         }
         isWaitingForLink = !owners.isEmpty();
         if (!isWaitingForLink) {
@@ -53,16 +54,27 @@ final class RecordQueue {
         }
     }
 
-    private void sendFrame() {
+    /** Sends one frame of about this size if the link has capacity, and returns its bytes. The caller repeats that for the rest. */
+    int sendBurst(Threshold size) {
+        return link.hasRoom() ? sendFrame(size) : 0;
+    }
+
+    boolean isEmpty() {
+        return owners.isEmpty();
+    }
+
+    private int sendFrame(Threshold size) {
         ByteWriter frame = PresenceCodec.frame();
-        while (!owners.isEmpty() && !ChannelThreshold.PRESENCE_FRAME_BYTES.isReachedBy(frame.size())) {
+        while (!owners.isEmpty() && !size.isReachedBy(frame.size())) {
             SignedRecord record = records.apply(owners.removeFirst());
             if (record != null) {
                 PresenceCodec.append(frame, new PresenceMessage.News(record));
             }
         }
-        if (!PresenceCodec.isEmpty(frame)) {
-            link.send(frame.toByteArray());
+        if (PresenceCodec.isEmpty(frame)) {
+            return 0;
         }
+        link.send(frame.toByteArray());
+        return frame.size();
     }
 }

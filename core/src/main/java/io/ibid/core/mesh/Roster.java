@@ -5,7 +5,9 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.mesh.PeerRecord.Version;
 import io.ibid.core.mesh.PresenceGraph.Member;
+import io.ibid.core.threshold.AirtimeThreshold;
 import io.ibid.core.threshold.ChannelThreshold;
+import io.ibid.core.threshold.Threshold;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -239,10 +241,15 @@ final class Roster {
     /** Removes the records whose owners have been unreachable for long enough. */
     void expire(long nowMs) {
         nodes.values().stream()
-                .filter(node -> !node.isReachable()
-                        && ChannelThreshold.PRESENCE_EXPIRY_MS.isReachedBy(nowMs - node.goneSinceMs))
+                .filter(node -> !node.isReachable() && expiryOf(node.record()).isReachedBy(nowMs - node.goneSinceMs))
                 .toList()
                 .forEach(this::remove);
+    }
+
+    private Threshold expiryOf(PeerRecord record) {
+        return record.lists(own) && record.connectionTo(own).transport().equals(RadioScheduler.TRANSPORT)
+                ? AirtimeThreshold.NEIGHBOR_RECORD_MS
+                : ChannelThreshold.PRESENCE_EXPIRY_MS;
     }
 
     void clear() {

@@ -10,7 +10,9 @@ public enum ScanThreshold implements Threshold {
     UNHEARD_MS(Range.limit(10_000)),
     /** The time for which a device that is out of range is remembered, for a diagnosis. */
     OUT_OF_RANGE_MS(Range.limit(600_000)),
-    /** The age up to which a sighting justifies a dial. A low-power scan allows ten times as much. */
+    /** The absence up to which a returning device is no news. One that alternates between credentials is unheard for so long. */
+    FLICKER_MS(Range.limit(60_000)),
+    /** The age up to which a sighting justifies a dial. In a low-power scan, ten times as much justifies a search. */
     FRESH_SIGHTING_MS(Range.limit(3_000)),
     /** The time for which the device with the larger key prefix leaves the dial to the other. */
     YIELD_MS(Range.limit(5_000)),

@@ -35,9 +35,12 @@ final class ReceiveReconciliation {
     /** What the two peers exchange to find one document that we lack. */
     private static final int BYTES_PER_DIFFERENCE = 35;
 
+    private static final long PRECEDENCE_POLL_MS = 250;
+
     private final ReceiveContext context;
     private final LocalSubscriptions queries;
     private final SessionKey key;
+    private final BackfillPrecedence precedence;
 
     /** The ids of the queries that wait. None starts while a barrier is pending. */
     private final Queue<Long> queue = new ArrayDeque<>(1);
@@ -63,7 +66,9 @@ final class ReceiveReconciliation {
     /** The collections whose {@link UnselectedCopies} were named since the latest round started: once for all their queries. */
     private final Set<String> copiesNamed = new TreeSet<>();
 
-    ReceiveReconciliation(ReceiveContext context, LocalSubscriptions queries, SessionKey key) {
+    ReceiveReconciliation(
+            ReceiveContext context, LocalSubscriptions queries, SessionKey key, BackfillPrecedence precedence) {
+        this.precedence = precedence;
         this.context = context;
         this.queries = queries;
         this.key = key;
@@ -85,13 +90,16 @@ final class ReceiveReconciliation {
         queue.addAll(wanted);
         remoteDocuments = ok.documents();
         remoteBytes = ok.bytes();
+        precedence.onLaneOpened(remoteBytes);
         if (wanted.stream().anyMatch(this::isFiltered)) {
             pendingBarriers++;
-            context.barrier(() -> {
-                pendingBarriers--;
-                startNext();
-            });
+            context.barrier(this::onBarrierPassed);
         }
+        startNext();
+    }
+
+    private void onBarrierPassed() {
+        pendingBarriers--;
         startNext();
     }
 
@@ -137,6 +145,7 @@ final class ReceiveReconciliation {
 
     void on(Message.Recon message) {
         if (running != null && running.query() == message.query()) {
+            precedence.onProgress();
             running.on(message.step());
         } else if (!queries.wasSent(message.query())) {
             throw new ProtocolException("RECON of query " + message.query() + ", which was not opened");
@@ -146,8 +155,16 @@ final class ReceiveReconciliation {
 
     private void startNext() {
         while (running == null && pendingBarriers == 0 && !queue.isEmpty()) {
+            if (precedence.mustWait()) {
+                pendingBarriers++;
+                context.env()
+                        .timers()
+                        .after(PRECEDENCE_POLL_MS, () -> context.session().event(this::onBarrierPassed));
+                return;
+            }
             long id = queue.remove();
             if (queries.isWanted(id)) {
+                precedence.onQueryStarted();
                 start(id);
             }
         }
@@ -237,6 +254,7 @@ final class ReceiveReconciliation {
 
     /** Changes have arrived on a backfill lane, so the sender has got our last message too. */
     void onBackfillProgress() {
+        precedence.onProgress();
         if (isIdle()) {
             context.progress().setInterruptedReconciliations(0);
         }

@@ -76,6 +76,7 @@ public final class Receiver {
     private final ProgressiveApplier progressive;
     private final FlowControl flowControl;
     private final HeldResponder held;
+    private final BackfillPrecedence precedence;
     private final ReceiveReconciliation reconciliation;
     private final AntiEntropy antiEntropy;
 
@@ -111,7 +112,8 @@ public final class Receiver {
         held = new HeldResponder(context, lanes, queries, reusable, key);
         progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held);
         flowControl = new FlowControl(context, lanes, unit, reusable);
-        reconciliation = new ReceiveReconciliation(context, queries, key);
+        precedence = new BackfillPrecedence(context, () -> queries.keysOf(lanes.backfillQueries()));
+        reconciliation = new ReceiveReconciliation(context, queries, key, precedence);
         antiEntropy = new AntiEntropy(context, queries, tokens, reconciliation);
     }
 
@@ -439,6 +441,7 @@ public final class Receiver {
         if (!cutLeavesBackfillOpen) {
             reusable.discard();
             saver.reset();
+            precedence.leave();
         }
         if (defersNewQueries) {
             onSubscriptionsChanged();
@@ -499,6 +502,7 @@ public final class Receiver {
 
     /** Ends this direction, and leaves what it has staged to the next session with the same sender. Idempotent. */
     public void close() {
+        precedence.leave();
         if (phase == Phase.CLOSED) {
             return;
         }
@@ -546,6 +550,11 @@ public final class Receiver {
     }
 
     // ---- status
+
+    /** Whether a backfill waits for that of another sender. The remote peer then probably has what the other one brings. */
+    public boolean awaitsOtherBackfill() {
+        return precedence.mustWait();
+    }
 
     /** Whether a unit waits for a commit of another session. */
     public boolean awaitsOtherSenders() {

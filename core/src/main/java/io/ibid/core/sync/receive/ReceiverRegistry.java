@@ -33,6 +33,7 @@ public final class ReceiverRegistry {
     private final InterruptedTransfers interrupted;
     private final ProgressiveSync progressiveSync;
     private final LazyPush.Group lazyPushGroup = new LazyPush.Group();
+    private final BackfillPrecedence.Group backfillGroup = new BackfillPrecedence.Group();
 
     /** By sender. There is mostly one session, and two while a link is half open. */
     private final SortedMap<StoreId, List<SessionContext>> sessions = new TreeMap<>();
@@ -249,6 +250,10 @@ public final class ReceiverRegistry {
 
     StagingStorage staging() {
         return staging;
+    }
+
+    BackfillPrecedence.Group backfillGroup() {
+        return backfillGroup;
     }
 
     LazyPush.Group lazyPushGroup() {

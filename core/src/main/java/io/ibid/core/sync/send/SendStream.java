@@ -67,6 +67,8 @@ final class SendStream {
     /** The remote peer's last MODE. Only the live lane can be lazy. */
     private boolean isLazy;
 
+    private boolean sendsDigestsUntilCut;
+
     /** Allocated on demand and dropped at the CUT, to keep idle sessions small. */
     private @Nullable RecentShapes shapes;
 
@@ -106,6 +108,10 @@ final class SendStream {
         isLazy = mode.isLazy();
     }
 
+    void sendDigestsUntilCut() {
+        sendsDigestsUntilCut = true;
+    }
+
     boolean isLazy() {
         return isLazy;
     }
@@ -117,7 +123,7 @@ final class SendStream {
         // Only the live lane settles a repair: the next ACK may not cover a backfill.
         boolean isRepair = isLive() && context.repairs().markSent(key);
         if (checkAccess(key) || (isRepair && Ablation.ECHOLEAK.isOn())) {
-            handOver(record, base, isLazy && delivery == Delivery.DIGEST_IF_LAZY);
+            handOver(record, base, (isLazy || sendsDigestsUntilCut) && delivery == Delivery.DIGEST_IF_LAZY);
         } else {
             context.setAside().onSent(key, number); // the CUT tells that it is withheld, and its ACK clears it
         }
@@ -427,6 +433,7 @@ final class SendStream {
             context.repairs().onCut();
         }
         isCatchingUp = false;
+        sendsDigestsUntilCut = false;
         documentsSinceCut = 0;
         bytesSinceCut = 0;
         shapes = null;

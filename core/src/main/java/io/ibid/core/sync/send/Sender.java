@@ -541,6 +541,13 @@ public final class Sender {
 
     // ---- repairs
 
+    /** For changes that the remote peer probably has. It requests the others by NEED. */
+    public void sendNextUnitAsDigests() {
+        if (isStreaming() && remote.supportsLazyPush()) {
+            lanes.live().stream().sendDigestsUntilCut();
+        }
+    }
+
     /** Repairs documents of which the remote peer has sent us an outdated version. Each comes with the vector of that version. */
     public void enqueueRepairs(List<Message.NeededDocument> outdated) {
         if (!isResumed() || outdated.isEmpty() || Ablation.NOECHO.isOn()) {

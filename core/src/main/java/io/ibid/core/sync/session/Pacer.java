@@ -2,6 +2,7 @@ package io.ibid.core.sync.session;
 
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.Clock;
+import io.ibid.core.env.LinkProfile;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.threshold.SyncThreshold;
 import java.util.ArrayDeque;
@@ -45,11 +46,17 @@ final class Pacer {
         STARTING,
         /** Bulk data waits until the link is empty, so that the base round trip can be measured. */
         DRAINING,
+        /** Bulk data waits for the response to that measurement. Only a radio needs this: it packs a probe with the data behind it. */
+        MEASURING,
         PACING;
 
         @Override
         public boolean canBecome(Phase next) {
-            return next == (this == DRAINING ? PACING : DRAINING);
+            return switch (this) {
+                case STARTING, PACING -> next == DRAINING;
+                case DRAINING -> next == MEASURING || next == PACING;
+                case MEASURING -> next == PACING;
+            };
         }
     }
 
@@ -64,6 +71,10 @@ final class Pacer {
     private record Lateness(long sinceMs, long bestFittingBytes) {}
 
     private final Clock clock;
+
+    /** A radio's route never grows, and a late response mostly waited for the other direction. So its base never rises, nor its window leaps. */
+    private final boolean isRadio;
+
     private final Consumer<Message> out;
     private final Queue<Probe> probes = new ArrayDeque<>(1);
     private Phase phase = Phase.STARTING;
@@ -84,7 +95,8 @@ final class Pacer {
     private long baseMeasuredAtMs;
     private @Nullable Lateness lateness;
 
-    Pacer(Clock clock, Consumer<Message> out) {
+    Pacer(Clock clock, LinkProfile profile, Consumer<Message> out) {
+        this.isRadio = profile == LinkProfile.BLUETOOTH_LE;
         this.clock = clock;
         this.out = out;
     }
@@ -101,7 +113,7 @@ final class Pacer {
 
     private int allowanceWithin(long limitBytes) {
         long room = limitBytes - (sentBytes - arrivedBytes);
-        if (phase == Phase.DRAINING || room <= 0) {
+        if (phase == Phase.DRAINING || phase == Phase.MEASURING || room <= 0) {
             return 0;
         }
         long piece = phase == Phase.STARTING ? room : Math.min(room, windowBytes / PROBES_PER_WINDOW);
@@ -129,6 +141,9 @@ final class Pacer {
         long roundTripMs = Math.max(1, nowMs - probe.sentAtMs());
         baseMs = Math.min(baseMs, roundTripMs);
         resize(probe.bytesAhead(), roundTripMs, nowMs);
+        if (phase == Phase.MEASURING) {
+            phase = phase.transitionTo(Phase.PACING, this);
+        }
         if (phase == Phase.PACING && SyncThreshold.PACING_REMEASURE_MS.isReachedBy(nowMs - baseMeasuredAtMs)) {
             phase = phase.transitionTo(Phase.DRAINING, this); // the route may have become longer
         }
@@ -153,7 +168,7 @@ final class Pacer {
             return;
         }
         lateness = null;
-        if (delayMs <= targetMs / NEGLIGIBLE_DELAY_DIVISOR) {
+        if (!isRadio && delayMs <= targetMs / NEGLIGIBLE_DELAY_DIVISOR) {
             windowBytes = Math.max(windowBytes, FAST_GROWTH * bytes);
         } else {
             windowBytes = Math.max(windowBytes, Math.min(fittingBytes, 2 * bytes));
@@ -175,9 +190,9 @@ final class Pacer {
 
     /** Sends a probe over the empty link. It can only lower the base from the last round trip, so a stall does not distort it much. */
     private void measureBase(long lastRoundTripMs, long nowMs) {
-        baseMs = lastRoundTripMs;
+        baseMs = isRadio && baseMs > 0 ? baseMs : lastRoundTripMs;
         baseMeasuredAtMs = nowMs;
-        phase = phase.transitionTo(Phase.PACING, this);
+        phase = phase.transitionTo(isRadio ? Phase.MEASURING : Phase.PACING, this);
         probe();
     }
 

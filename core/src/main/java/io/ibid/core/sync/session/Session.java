@@ -118,7 +118,7 @@ public final class Session implements Link.Handler, SessionContext {
         this.handshake = new Handshake(host, link);
         this.out = new FrameWriter(handshake.hlc());
         this.keepalive = new Keepalive(link, nowMs());
-        this.pacer = new Pacer(host.env().clock(), this::sendProbe);
+        this.pacer = new Pacer(host.env().clock(), link.profile(), this::sendProbe);
         event(() -> {
             send(handshake.hello());
             owner.sideChannels().forEach(channel -> out.addIntroduction(channel.introduction()));
@@ -233,6 +233,9 @@ public final class Session implements Link.Handler, SessionContext {
     /** Called for each published commit in order, except those that the session {@linkplain #maySkipCommits skips}. */
     public void onCommit(Commit commit) {
         eventIfOpen(() -> {
+            if (commit.origin() != null && receiver().awaitsOtherBackfill()) {
+                sender().sendNextUnitAsDigests();
+            }
             sender().onCommit(commit);
             receiver().onCommit(commit);
         });

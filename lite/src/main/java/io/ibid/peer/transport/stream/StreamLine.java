@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamLine {
     private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int SLOW_PIECE_BYTES = 512;
 
     private static final byte SYN = (byte) 0xa1;
     private static final byte DATA = (byte) 0xa2;
@@ -310,7 +311,7 @@ public final class StreamLine {
 
         @Override
         public long write(List<byte[]> messages) throws IOException {
-            int pieceBytes = Math.min(profile().frameBytes(), Slip.PACKET_BYTES - 1);
+            int pieceBytes = profile() == LinkProfile.BLUETOOTH_LE ? SLOW_PIECE_BYTES : Slip.PACKET_BYTES - 1;
             long written = 0;
             for (byte[] message : messages) {
                 for (int from = 0; from < message.length; from += pieceBytes) {

@@ -1,0 +1,79 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.env.LinkProfile;
+import io.ibid.core.sync.subscription.QueryKey;
+import io.ibid.core.threshold.AirtimeThreshold;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.Supplier;
+
+/**
+ * Holds back a large backfill over Bluetooth while another sender delivers the same query. The links of a radio share its airtime, so three
+ * copies take three times as long as one. Afterwards, a reconciliation finds what only the waiting sender has. Loop only.
+ */
+final class BackfillPrecedence {
+    /** A backfill waits no longer than it would take at this speed, so that a trickling sender cannot hold it for ever. */
+    private static final long SLOWEST_BYTES_PER_MS = 4;
+
+    /** The sessions of one database that have begun a backfill, and not yet applied it. */
+    static final class Group {
+        private final Set<BackfillPrecedence> running = new LinkedHashSet<>();
+    }
+
+    private final ReceiveContext context;
+    private final Group group;
+    private final Supplier<Set<QueryKey>> openQueries;
+
+    /** Kept until the unit is applied, although its CUT closes the lane. */
+    private Set<QueryKey> runningQueries = Collections.emptySet();
+
+    private long progressMs;
+    private long waitsUntilMs = Long.MIN_VALUE;
+
+    BackfillPrecedence(ReceiveContext context, Supplier<Set<QueryKey>> openQueries) {
+        this.context = context;
+        this.group = context.registry().backfillGroup();
+        this.openQueries = openQueries;
+    }
+
+    void onLaneOpened(long estimatedBytes) {
+        boolean mayWait = context.session().profile() == LinkProfile.BLUETOOTH_LE
+                && AirtimeThreshold.PARALLEL_BACKFILL_BYTES.isExceededBy(estimatedBytes);
+        // Queries are reconciled in order, so a small backfill ends the wait of those before it.
+        waitsUntilMs = mayWait ? context.monotonicMs() + estimatedBytes / SLOWEST_BYTES_PER_MS : Long.MIN_VALUE;
+    }
+
+    /** A session that has begun never waits, so no two wait for each other. */
+    boolean mustWait() {
+        return context.monotonicMs() < waitsUntilMs
+                && !group.running.contains(this)
+                && group.running.stream().anyMatch(other -> other.deliversAnyOf(openQueries.get()));
+    }
+
+    private boolean deliversAnyOf(Set<QueryKey> queries) {
+        return !Collections.disjoint(runningQueries, queries)
+                && !AirtimeThreshold.STALLED_BACKFILL_MS.isReachedBy(context.monotonicMs() - progressMs);
+    }
+
+    void onQueryStarted() {
+        leave();
+        onProgress();
+    }
+
+    void onProgress() {
+        progressMs = context.monotonicMs();
+        if (runningQueries.isEmpty()) {
+            runningQueries = openQueries.get();
+            if (!runningQueries.isEmpty()) {
+                group.running.add(this);
+            }
+        }
+    }
+
+    /** The session's backfills are applied, or it has ended. */
+    void leave() {
+        runningQueries = Collections.emptySet();
+        group.running.remove(this);
+    }
+}
