@@ -14,8 +14,10 @@ import java.util.SplittableRandom;
  * @param isStormy whether faults are aimed at the moments in which peers are in the middle of something
  * @param thresholds which runs get tiny thresholds
  * @param shopPercent of the storms have logins and attachments
+ * @param hasRadios whether every storm is one among moving devices with radios
  */
-public record RunOptions(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds, int shopPercent) {
+public record RunOptions(
+        int peers, Ablation ablation, boolean isStormy, Thresholds thresholds, int shopPercent, boolean hasRadios) {
 
     private static final int SHOP_PERCENT = 25;
     /** The values that thresholds have. Runs with tiny ones also restore folders from backups. */
@@ -30,7 +32,7 @@ public record RunOptions(int peers, Ablation ablation, boolean isStormy, Thresho
 
     /** With the usual share of shops. */
     public RunOptions(int peers, Ablation ablation, boolean isStormy, Thresholds thresholds) {
-        this(peers, ablation, isStormy, thresholds, SHOP_PERCENT);
+        this(peers, ablation, isStormy, thresholds, SHOP_PERCENT, false);
     }
 
     /** With the thresholds of production. */
@@ -46,12 +48,17 @@ public record RunOptions(int peers, Ablation ablation, boolean isStormy, Thresho
 
     /** The same with tiny thresholds in every run. */
     public RunOptions tiny() {
-        return new RunOptions(peers, ablation, isStormy, Thresholds.TINY, shopPercent);
+        return new RunOptions(peers, ablation, isStormy, Thresholds.TINY, shopPercent, hasRadios);
     }
 
     /** The same with a shop's storm in every run. */
     public RunOptions inShops() {
-        return new RunOptions(peers, ablation, true, thresholds, 100);
+        return new RunOptions(peers, ablation, true, thresholds, 100, false);
+    }
+
+    /** The same with a storm among radios in every run. */
+    public RunOptions withRadios() {
+        return new RunOptions(peers, ablation, true, thresholds, 0, true);
     }
 
     RunPlan plan(long seed) {
@@ -64,6 +71,9 @@ public record RunOptions(int peers, Ablation ablation, boolean isStormy, Thresho
     }
 
     private RunPlan untuned(long seed) {
+        if (hasRadios) {
+            return RunPlan.ofRadios(seed, peers);
+        }
         if (!isStormy) {
             return RunPlan.of(seed, peers, ablation);
         }

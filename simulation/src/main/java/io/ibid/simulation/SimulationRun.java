@@ -13,6 +13,7 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.simulation.fault.Faults;
 import io.ibid.simulation.fault.Restores;
+import io.ibid.simulation.fault.Roaming;
 import io.ibid.simulation.fault.Storm;
 import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.Machine;
@@ -66,8 +67,12 @@ public final class SimulationRun implements Cluster {
     private static final int CROWD_WATCHED_ONE_IN = 20;
     private static final double RESTORES_PER_PEER_AND_SECOND = 0.3;
     private static final double SHOP_ACTIONS_PER_PEER_AND_SECOND = 0.7;
+    private static final double MOVES_PER_PEER_AND_SECOND = 0.1;
     private static final long INSPECTION_US = 500_000;
     private static final long QUIET_US = 5_000_000;
+
+    /** The time in which radios notice their lost links, and make a mesh that has settled. */
+    private static final long RADIO_MESH_US = 60_000_000;
 
     private final RunPlan plan;
     private final VirtualTime time = new VirtualTime();
@@ -84,6 +89,7 @@ public final class SimulationRun implements Cluster {
     private final Faults faults;
     private final SubscriptionChanges turnover;
     private final @Nullable Shop shop;
+    private final @Nullable Roaming roaming;
     private final List<SimulatedPeer> peers = new ArrayList<>();
     private final List<ObserverOracle> watching = new ArrayList<>();
     private boolean busy = true;
@@ -182,12 +188,19 @@ public final class SimulationRun implements Cluster {
         this.faults = new Faults(this, plan.traffic(), random.split());
         this.turnover = new SubscriptionChanges(this, plan.population(), plan.traffic(), guarantees, random.split());
         this.shop = plan.isShop() ? openShop() : null;
+        this.roaming = plan.hasRadios() ? new Roaming(this, devices(), random.split()) : null;
         if (plan.isStormy()) {
             Storm storm = new Storm(this, machine, faults, turnover, shop == null ? null : shop.day, random.split());
             listen(storm::connected, storm::heard);
         } else if (!plan.isCrowd()) {
             listen(connection -> {}, (connection, message) -> {});
         }
+    }
+
+    private List<SimulatedPeer> devices() {
+        return peers.stream()
+                .filter(peer -> !isAbsent(peer) && !plan.population().servers().get(peer.number()))
+                .toList();
     }
 
     private Shop openShop() {
@@ -274,6 +287,12 @@ public final class SimulationRun implements Cluster {
                 shop.day.renewAll();
                 shop.day.awaitDelivery();
             }
+            if (roaming != null) {
+                time.runUntil(time.nowUs() + RADIO_MESH_US);
+                runUntilQuiet();
+                judgement.radiosFormOneMesh();
+                roaming.reunite();
+            }
             runUntilQuiet();
             secrets.check();
             if (schedule == null) {
@@ -357,9 +376,13 @@ public final class SimulationRun implements Cluster {
             ShopDay day = shop.day;
             repeat(SHOP_ACTIONS_PER_PEER_AND_SECOND * plan.peers(), () -> day.act(any()));
         }
+        if (roaming != null) {
+            repeat(MOVES_PER_PEER_AND_SECOND * plan.peers(), roaming::happen);
+        }
         if (plan.restoresFolders()) {
             Restores restores = new Restores(this, random.split());
-            repeat(RESTORES_PER_PEER_AND_SECOND * plan.peers(), () -> restores.backUpOrRestore(any()));
+            double perPeer = plan.hasRadios() ? RESTORES_PER_PEER_AND_SECOND / 10 : RESTORES_PER_PEER_AND_SECOND;
+            repeat(perPeer * plan.peers(), () -> restores.backUpOrRestore(any()));
         }
         time.runUntil(traffic.busyMs() * 1_000);
     }
@@ -582,6 +605,9 @@ public final class SimulationRun implements Cluster {
         busy = false;
         trace.add("simulator", "calm", "");
         network.healAll();
+        if (roaming != null) {
+            roaming.settle();
+        }
         turnover.openScopes(shop != null);
         for (SimulatedPeer peer : peers) {
             if (peer.disk().isRefusing()) {

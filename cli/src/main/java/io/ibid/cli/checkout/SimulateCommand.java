@@ -94,6 +94,12 @@ public final class SimulateCommand implements Callable<Integer> {
     private boolean inShops;
 
     @Option(
+            names = "--radio",
+            description =
+                    "Run storms among devices that move, and choose their links over a simulated Bluetooth radio.")
+    private boolean hasRadios;
+
+    @Option(
             names = "--cluster",
             description = "Simulate three servers that replicate through a log, and check the invariants of failover.")
     private boolean isCluster;
@@ -134,6 +140,10 @@ public final class SimulateCommand implements Callable<Integer> {
         if (peers != 0 && (peers < 2 || peers > PEERS_MAX)) {
             throw CommandFailure.usage("--peers " + peers + " is out of range: 2 to " + PEERS_MAX);
         }
+        if (hasRadios && (inShops || isCluster || isLong || broken != null)) {
+            throw CommandFailure.usage("--radio cannot be combined with --shops, --cluster, --long or --break");
+        }
+        isStormy |= hasRadios;
         if (isStormy && broken != null) {
             throw CommandFailure.usage("--storm and --break cannot be used together: each rule has its own scenarios");
         }
@@ -190,7 +200,7 @@ public final class SimulateCommand implements Callable<Integer> {
             requireNoViolation(SimulationRuns.logins(range[0]));
             out.println("logins, expiry and revocation: no violations");
         }
-        boolean mustHearAll = broken == null && range[1] - range[0] >= HEARING_RUNS - 1;
+        boolean mustHearAll = broken == null && !hasRadios && range[1] - range[0] >= HEARING_RUNS - 1;
         if (mustHearAll) {
             SimulationRuns.scenarios(range[0], report -> {
                 requireNoViolation(report);
@@ -221,7 +231,7 @@ public final class SimulateCommand implements Callable<Integer> {
                 broken == null ? RunOptions.Thresholds.MIXED : RunOptions.Thresholds.PRODUCTION;
         RunOptions options =
                 new RunOptions(peersOfEach, ablation, isStormy, thresholds == null ? standard : thresholds);
-        return inShops ? options.inShops() : options;
+        return hasRadios ? options.withRadios() : inShops ? options.inShops() : options;
     }
 
     /** What nobody ever said was not tried: the runs prove less than they seem to. */
@@ -313,6 +323,7 @@ public final class SimulateCommand implements Callable<Integer> {
                         ? ""
                         : " --thresholds " + thresholds.name().toLowerCase(Locale.ROOT)) + (isStormy ? " --storm" : "")
                 + (inShops ? " --shops" : "")
+                + (hasRadios ? " --radio" : "")
                 + option);
     }
 

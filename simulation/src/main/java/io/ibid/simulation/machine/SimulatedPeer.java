@@ -8,6 +8,7 @@ import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
+import io.ibid.core.env.Links;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Randomness;
@@ -15,6 +16,8 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.mesh.PeerDescription;
+import io.ibid.core.mesh.RadioScheduler;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.Parameters;
@@ -32,10 +35,13 @@ import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.network.Air;
+import io.ibid.simulation.network.Antenna;
 import io.ibid.simulation.network.SimulatedNetwork;
 import io.ibid.simulation.network.VirtualTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -71,6 +77,7 @@ public final class SimulatedPeer {
     private PowerCutStorage disk;
     private SimulatedBlobs blobs = new SimulatedBlobs();
     private @Nullable Process process;
+    private @Nullable Antenna antenna;
     /** From the next start on. */
     public long stagingBytesMax = 8L << 30;
 
@@ -150,6 +157,22 @@ public final class SimulatedPeer {
         return blobs;
     }
 
+    /** Call it before the first start. It changes the peer key, because radios tell devices apart by its beginning. */
+    public void addRadio(Air air, double metres) {
+        key[1] = (byte) (number * 157);
+        key[2] = (byte) (number >> 8);
+        antenna = air.add(address, metres);
+    }
+
+    /** Requires {@link #addRadio}. */
+    public Antenna antenna() {
+        return Objects.requireNonNull(antenna);
+    }
+
+    public boolean hasRadio() {
+        return antenna != null;
+    }
+
     public void jumpClock(long ms) {
         skewMs += ms;
     }
@@ -170,6 +193,13 @@ public final class SimulatedPeer {
         started.database.sync().deliveries().expectRemotePeer();
         started.database.sync().start();
         neighbours.forEach(started.database.sync()::connect);
+        if (antenna != null) {
+            started.database
+                    .presence()
+                    .introduce(new PeerDescription(address, "Android", "1.0.0", PeerDescription.NO_METADATA));
+            antenna.attach(started, peerKey(), started.database.chooser());
+            antenna.scheduler().setBackground(powerProfile.equals("BACKGROUND"));
+        }
         return started;
     }
 
@@ -273,7 +303,7 @@ public final class SimulatedPeer {
                     offload(machine.workUsMax()),
                     blobs.transfers(offload(machine.workUsMax())),
                     offload(machine.syncUsMax()),
-                    network.links(address, this),
+                    this::dial,
                     new SimulatedSignatures(PeerKey.of(key)),
                     blobs,
                     Store.cached(disk, memory),
@@ -318,6 +348,14 @@ public final class SimulatedPeer {
                 interceptors.add(new InjectedFaults(this, database.writer()));
             }
             database.sync().intercept(new Interceptors(interceptors));
+        }
+
+        private void dial(String target, Links.Dialler dialler) {
+            if (antenna != null && target.startsWith(RadioScheduler.TRANSPORT)) {
+                antenna.scheduler().dial(target, dialler);
+            } else {
+                network.links(address, this).dial(target, dialler);
+            }
         }
 
         private void applyLogin() {

@@ -5,6 +5,7 @@ import io.ibid.core.env.Inflow;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.env.Links;
+import io.ibid.core.mesh.RadioScheduler;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -161,15 +162,33 @@ public final class SimulatedNetwork {
                 });
                 return;
             }
-            End near = new End(from, address, true, process, route);
-            End far = new End(address, from, false, target, route);
-            near.other = far;
-            far.other = near;
-            ends.add(near);
-            ends.add(far);
-            far.handler = target.accepted(far);
-            near.handler = dialler.connected(near);
+            join(
+                    new End(from, address, true, process, route, null),
+                    new End(address, from, false, target, route, null),
+                    dialler);
         });
+    }
+
+    /** Makes a connection over a radio link whose handshake has ended. */
+    void connect(RadioLink radio, Links.Dialler dialler) {
+        String from = radio.dialler.address();
+        String to = radio.listener.address();
+        End near = new End(from, to, true, radio.dialler.process, null, radio);
+        End far = new End(to, from, false, radio.listener.process, null, radio);
+        radio.whenLost(() -> {
+            near.forget();
+            far.forget();
+        });
+        join(near, far, dialler);
+    }
+
+    private void join(End near, End far, Links.Dialler dialler) {
+        near.other = far;
+        far.other = near;
+        ends.add(near);
+        ends.add(far);
+        far.handler = far.process.accepted(far);
+        near.handler = dialler.connected(near);
     }
 
     private long latencyUs() {
@@ -262,6 +281,7 @@ public final class SimulatedNetwork {
         private final boolean dialler;
         private final Port process;
         private final @Nullable Route route;
+        private final @Nullable RadioLink radio;
         private final Consumer<byte[]> listener;
         private @Nullable End other;
         private Link.@Nullable Handler handler;
@@ -279,7 +299,14 @@ public final class SimulatedNetwork {
         /** The frames that are on their way to this end, in their order. */
         private final Queue<Transit> approaching = new ArrayDeque<>();
 
-        End(String local, String remote, boolean dialler, Port process, @Nullable Route route) {
+        End(
+                String local,
+                String remote,
+                boolean dialler,
+                Port process,
+                @Nullable Route route,
+                @Nullable RadioLink radio) {
+            this.radio = radio;
             this.route = route;
             this.local = local;
             this.remote = remote;
@@ -311,6 +338,10 @@ public final class SimulatedNetwork {
             byte[] copy = Arrays.copyOf(frame, frame.length);
             tap.sent(route == null ? local : local + " by " + route.address, remote, copy);
             listener.accept(copy);
+            if (radio != null) {
+                outgoing(radio).send(FRAME_HEADER_BYTES + frame.length, () -> peer().arrive(copy));
+                return;
+            }
             if (route != null) {
                 route.bytes += FRAME_HEADER_BYTES + frame.length;
             }
@@ -321,11 +352,22 @@ public final class SimulatedNetwork {
             lastArrivalUs = arrivalUs;
             End to = peer();
             to.approaching.add(new Transit(frame.length, arrivalUs - transferUs, arrivalUs));
-            time.after(arrivalUs - time.nowUs(), () -> to.arrive(copy));
+            time.after(arrivalUs - time.nowUs(), () -> {
+                to.approaching.remove();
+                to.arrive(copy);
+            });
+        }
+
+        private RadioLink.Direction outgoing(RadioLink link) {
+            return dialler ? link.fromDialler : link.fromListener;
         }
 
         @Override
         public Inflow inflow() {
+            if (radio != null) {
+                Inflow arrived = peer().outgoing(radio).inflow();
+                return isCut(remote, local) ? new Inflow(arrived.bytes(), Long.MAX_VALUE) : arrived;
+            }
             Transit next = approaching.peek();
             boolean isBlocked = isSevered || isCut(remote, local) || (route != null && !route.isUp());
             if (next == null || isBlocked || time.nowUs() <= next.firstUs()) {
@@ -337,7 +379,6 @@ public final class SimulatedNetwork {
         }
 
         private void arrive(byte[] frame) {
-            approaching.remove();
             isSevered |= route != null && !route.isUp();
             if (open && !isSevered) {
                 held.add(frame);
@@ -366,13 +407,17 @@ public final class SimulatedNetwork {
         public void close(String reason) {
             if (open && !closing) {
                 closing = true;
-                long arrivalUs = Math.max(lastArrivalUs, time.nowUs() + latencyUs());
-                time.after(arrivalUs - time.nowUs(), () -> {
+                Runnable endBoth = () -> {
                     end(reason);
                     if (route == null || route.isUp()) {
                         peer().end("closed by the remote peer");
                     }
-                });
+                };
+                if (radio != null) {
+                    outgoing(radio).send(0, endBoth);
+                } else {
+                    time.after(Math.max(lastArrivalUs - time.nowUs(), latencyUs()), endBoth);
+                }
             }
         }
 
@@ -393,6 +438,11 @@ public final class SimulatedNetwork {
                 open = false;
                 ends.remove(this);
                 held.clear();
+                if (radio != null && peer().open) {
+                    radio.close();
+                } else if (radio != null) {
+                    radio.release();
+                }
                 if (handler != null && process.isUp()) {
                     handler.closed(reason);
                 }
@@ -408,12 +458,12 @@ public final class SimulatedNetwork {
 
         @Override
         public long queuedBytes() {
-            return route == null ? queued : 0;
+            return route == null && radio == null ? queued : 0;
         }
 
         @Override
         public LinkProfile profile() {
-            return route == null ? LinkProfile.LAN : route.profile;
+            return radio != null ? LinkProfile.BLUETOOTH_LE : route == null ? LinkProfile.LAN : route.profile;
         }
 
         @Override
@@ -428,7 +478,7 @@ public final class SimulatedNetwork {
 
         @Override
         public String transport() {
-            return "simulated";
+            return radio != null ? RadioScheduler.TRANSPORT : "simulated";
         }
 
         @Override

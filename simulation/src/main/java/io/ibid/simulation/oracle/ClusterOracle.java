@@ -1,5 +1,7 @@
 package io.ibid.simulation.oracle;
 
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.mesh.Neighbor;
 import io.ibid.core.store.image.Token;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.SystemCollection;
@@ -13,7 +15,9 @@ import io.ibid.simulation.machine.Machine;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.SimulatedQuery;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -146,6 +150,32 @@ public final class ClusterOracle {
                     neighbours(peers.get(other), peers.get(number));
                 }
             }
+        }
+    }
+
+    /** Devices with radios choose their links. Those must join them all, and are checked like configured ones. */
+    public void radiosFormOneMesh() {
+        Map<PeerKey, SimulatedPeer> devices = new TreeMap<>();
+        peers.stream().filter(SimulatedPeer::hasRadio).forEach(peer -> devices.put(peer.peerKey(), peer));
+        List<SimulatedPeer> reached =
+                new ArrayList<>(devices.values().stream().limit(1).toList());
+        for (int i = 0; i < reached.size(); i++) {
+            SimulatedPeer device = reached.get(i);
+            for (Neighbor link : processOf(device).database().sync().meshLinks().neighbors()) {
+                SimulatedPeer other = devices.get(link.key());
+                if (other != null) {
+                    neighbours(device, other);
+                    if (!reached.contains(other)) {
+                        reached.add(other);
+                    }
+                }
+            }
+        }
+        if (reached.size() < devices.size()) {
+            throw new Violation(
+                    "I5",
+                    "the radios join only "
+                            + reached.stream().map(SimulatedPeer::address).toList());
         }
     }
 

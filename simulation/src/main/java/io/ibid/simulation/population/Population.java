@@ -2,6 +2,7 @@ package io.ibid.simulation.population;
 
 import io.ibid.simulation.population.SimulatedQuery.Form;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -106,6 +107,22 @@ public record Population(
                 IntStream.range(0, count).mapToObj(peer -> peer == 0).toList();
         return new Population(
                 isStar ? Topology.STAR : Topology.RANDOM, star.parents, dials, servers, star.queries, isStar);
+    }
+
+    /** Devices that have no configured links among themselves. In half of the draws peer 0 is a server, which only peer 1 reaches. */
+    public static Population ofRadios(SplittableRandom random, int count, List<String> collections, int tenants) {
+        Spread spread = random.nextBoolean() ? Spread.EQUAL : Spread.COMMON;
+        Population drawn = of(random, count, Topology.RANDOM, spread, collections, tenants);
+        boolean hasServer = random.nextBoolean();
+        List<List<Integer>> dials = new ArrayList<>(Collections.nCopies(count, List.of()));
+        List<Boolean> servers = new ArrayList<>(Collections.nCopies(count, false));
+        if (hasServer) {
+            dials.set(1, List.of(0));
+            servers.set(0, true);
+            drawn.queries.getFirst().clear();
+            collections.forEach(collection -> drawn.queries.getFirst().add(SimulatedQuery.whole(collection)));
+        }
+        return new Population(Topology.RANDOM, drawn.parents, dials, servers, drawn.queries, false);
     }
 
     /** Everybody has it in one form or another; here it is one. Empty now and then. */

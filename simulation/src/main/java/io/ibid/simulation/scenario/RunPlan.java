@@ -48,7 +48,9 @@ public record RunPlan(
         /** While messages are in flight. */
         STORM,
         /** A storm with logins and attachments, on slow links that keep breaking. */
-        SHOP
+        SHOP,
+        /** A storm among moving devices that choose their own links over radios. */
+        RADIO
     }
 
     private static final int CROWD = 100;
@@ -112,8 +114,11 @@ public record RunPlan(
 
     /** The same run, in a {@code Storm}. */
     RunPlan stormy() {
-        return new RunPlan(
-                seed, ablation, population, machine, traffic, stepsMax, absent, schedule, Kind.STORM, tuning);
+        return as(Kind.STORM);
+    }
+
+    private RunPlan as(Kind other) {
+        return new RunPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, other, tuning);
     }
 
     /** The same run, in which a peer never comes. */
@@ -162,17 +167,21 @@ public record RunPlan(
         List<SimulatedQuery> common = random.nextBoolean() ? List.of(Backlog.SUBSCRIPTION) : List.of();
         Population population = Population.ofShop(random, peers > 0 ? peers : drawn, traffic.collections(), common);
         Machine machine = Machine.cramped(random).slow(random.nextLong(5_000, 50_000));
-        return new RunPlan(
-                seed,
-                Ablation.NONE,
-                population,
-                machine,
-                traffic,
-                Long.MAX_VALUE,
-                Collections.emptySortedSet(),
-                null,
-                Kind.SHOP,
-                null);
+        return new RunPlan(seed, Ablation.NONE, population, machine, traffic).as(Kind.SHOP);
+    }
+
+    /** Three to ten peers with radios. */
+    public static RunPlan ofRadios(long seed, int peers) {
+        SplittableRandom random = new SplittableRandom(seed * 31 + 20);
+        int drawn = random.nextInt(3, 11);
+        Traffic traffic = Traffic.overRadios(random);
+        Population population =
+                Population.ofRadios(random, peers > 0 ? peers : drawn, traffic.collections(), traffic.tenants());
+        return new RunPlan(seed, Ablation.NONE, population, Machine.cramped(random), traffic).as(Kind.RADIO);
+    }
+
+    public boolean hasRadios() {
+        return kind == Kind.RADIO;
     }
 
     public boolean isStormy() {
@@ -214,7 +223,10 @@ public record RunPlan(
 
     /** In a quarter of the random runs, about half of the peers pass for an earlier release. */
     public Release release(int peer) {
-        if (schedule != null || ablation != Ablation.NONE || new SplittableRandom(seed * 59 + 3).nextInt(4) != 0) {
+        if (hasRadios()
+                || schedule != null
+                || ablation != Ablation.NONE
+                || new SplittableRandom(seed * 59 + 3).nextInt(4) != 0) {
             return Release.CURRENT;
         }
         return switch (new SplittableRandom(seed * 1_009 + peer).nextInt(4)) {

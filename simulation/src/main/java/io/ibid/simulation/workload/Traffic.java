@@ -110,6 +110,25 @@ public record Traffic(
                 TEXT_CHARACTERS_MAX);
     }
 
+    /** Long enough for devices to walk out of range, and light enough for a radio. */
+    public static Traffic overRadios(SplittableRandom random) {
+        return new Traffic(
+                List.of("a", "b").subList(0, random.nextInt(1, 3)),
+                random.nextInt(1, 4),
+                random.nextInt(2, 12),
+                random.nextLong(30_000, 90_000),
+                random.nextDouble(0.5, 3),
+                random.nextDouble(0.02, 0.3),
+                NEVER,
+                random.nextInt(3) == 0 ? random.nextDouble(0.05, 0.5) : NEVER,
+                NEVER,
+                random.nextInt(0, 100),
+                random.nextInt(3) == 0 ? random.nextInt(1, 20) : 0,
+                random.nextBoolean() ? 10 : 0,
+                0,
+                TEXT_CHARACTERS_MAX);
+    }
+
     /** How long it may take afterwards until all is quiet and equal. */
     public long calmMs() {
         return textCharactersMax > TEXT_CHARACTERS_MAX ? 240_000 : 45_000;
