@@ -14,6 +14,7 @@
   </properties>
 
   <dependencies>
+    <dependency><groupId>io.ibid</groupId><artifactId>ibid-simulation</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-cluster</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testbed</artifactId></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-peer</artifactId></dependency>

@@ -49,7 +49,7 @@ class ArchitectureTest {
             Map.entry("simulation", "core"),
             Map.entry("testbed", "peer lite core"),
             Map.entry("testkit", ""),
-            Map.entry("bench", "testbed cluster server peer lite core"),
+            Map.entry("bench", "simulation testbed cluster server peer lite core"),
             Map.entry("cli", "bench simulation testbed transfer cluster server peer lite core"));
 
     /** Ditto's API fixes the packages of its classes, so these modules hold packages that are named after others. */

@@ -5,6 +5,7 @@ import io.ibid.bench.cold.ColdBenchmarks;
 import io.ibid.bench.links.LinksBenchmark;
 import io.ibid.bench.observers.ObserversBenchmarks;
 import io.ibid.bench.query.QueryBenchmarks;
+import io.ibid.bench.radio.RadioBenchmarks;
 import io.ibid.bench.sdk.SdkBenchmarks;
 import io.ibid.bench.server.ServerBenchmarks;
 import io.ibid.bench.store.StoreBenchmarks;
@@ -45,7 +46,7 @@ public final class Bench {
      * @param rounds measured rounds a row, at least 5
      * @param csv a file to which the measurements are appended, or null
      * @param folder where the rows make their files: on the disk that is to be measured; null: the temporary directory
-     * @param page docs/performance.md or docs/performance-stores.md, to run its benchmarks in place of the named ones and write their figures into it; or null
+     * @param page one of docs/performance*.md, to run its benchmarks in place of the named ones and write their figures into it; or null
      */
     public record Options(
             List<String> names,
@@ -72,6 +73,7 @@ public final class Bench {
         rows.addAll(WireBenchmarks.all());
         rows.add(new LinksBenchmark());
         rows.addAll(MeshBenchmarks.all());
+        rows.addAll(RadioBenchmarks.all(1));
         rows.addAll(ObserversBenchmarks.all());
         rows.addAll(QueryBenchmarks.all());
         rows.addAll(SdkBenchmarks.all());
@@ -98,6 +100,11 @@ public final class Bench {
      * @param divisor of the large sizes, for tests
      */
     static List<Step> stepsOf(String page, int divisor) {
+        if (page.contains("| `radio/")) {
+            return RadioBenchmarks.all(divisor).stream()
+                    .map(row -> Step.unwarmed(row, Settings.ROUNDS_MIN))
+                    .toList();
+        }
         return Page.comparesStores(page) ? stepsOfStoresPage(divisor) : stepsOfMainPage(divisor);
     }
 

@@ -115,7 +115,7 @@ final class PageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"performance.md", "performance-stores.md"})
+    @ValueSource(strings = {"performance.md", "performance-stores.md", "performance-radio.md"})
     @Tag("long")
     @EnabledOnOs(OS.LINUX)
     @Timeout(value = 20, unit = TimeUnit.MINUTES)

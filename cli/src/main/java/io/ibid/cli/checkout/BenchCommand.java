@@ -54,8 +54,7 @@ public final class BenchCommand implements Callable<Integer> {
     @Option(
             names = "--page",
             paramLabel = "FILE",
-            description =
-                    "Run the benchmarks of docs/performance.md or docs/performance-stores.md, and write their figures into this page.")
+            description = "Run the benchmarks of one of docs/performance*.md, and write their figures into this page.")
     private @Nullable Path page;
 
     @Option(names = "--list", description = "List the benchmarks and exit.")
