@@ -76,7 +76,7 @@ final class Probe implements DittoRadio.Listener, AutoCloseable {
         return Guest.WAIT.untilValue(attempt, Optional::isPresent).orElseThrow();
     }
 
-    private String find(Predicate<byte[]> isWanted) {
+    String find(Predicate<byte[]> isWanted) {
         sightings.clear();
         radio.scan(ScanMode.CONTINUOUS);
         Optional<String> handle = Guest.WAIT.untilValue(

@@ -1,15 +1,22 @@
 package io.ibid.bluez;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.peer.platform.Threads;
 import io.ibid.testbed.radio.RadioContract;
 import io.ibid.testkit.Wait;
+import io.ibid.transports.DittoByteStream;
+import java.io.IOException;
+import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
 
 /** What runs in the {@link Guest}, in this order. */
 enum Scenario {
     CONTRACT_OVER_L2CAP,
     CONTRACT_OVER_GATT,
     TWO_DATABASES_ON_ONE_ADAPTER,
+    DIALS_OUT_OF_RANGE,
     CHAIN_OVER_L2CAP,
     CHAIN_OVER_GATT,
     PROBLEMS_HEAL;
@@ -22,6 +29,7 @@ enum Scenario {
                 new RadioContract(Wait.LIMIT).check(device(guest, 0), device(guest, 1));
             case TWO_DATABASES_ON_ONE_ADAPTER -> eachDialReachesTheDatabaseThatItHeard(guest);
             case CHAIN_OVER_L2CAP, CHAIN_OVER_GATT -> Chain.check(guest);
+            case DIALS_OUT_OF_RANGE -> aDialEndsWithItsThreadOrRadio(guest);
             case PROBLEMS_HEAL -> Healing.check(guest);
         }
         assertThat(guest.air.channelBytes() > 0)
@@ -31,6 +39,29 @@ enum Scenario {
 
     private static RadioContract.Device device(Guest guest, int adapter) {
         return new RadioContract.Device(Guest.driver(adapter), isOn -> guest.setPowered(adapter, isOn));
+    }
+
+    private static void aDialEndsWithItsThreadOrRadio(Guest guest) {
+        try (Probe dialler = new Probe(Guest.driver(0));
+                Probe listener = new Probe(Guest.driver(1)).advertising()) {
+            abandonDial(guest, dialler, Thread::interrupt);
+            dialler.reach(listener);
+            try (Probe other = new Probe(Guest.driver(2))) {
+                abandonDial(guest, other, thread -> other.close());
+            }
+        }
+    }
+
+    private static void abandonDial(Guest guest, Probe dialler, Consumer<Thread> abandon) {
+        String handle = dialler.find(any -> true);
+        guest.air.setRange((lower, higher) -> false);
+        FutureTask<DittoByteStream> dial = new FutureTask<>(() -> dialler.radio.dial(handle));
+        Thread thread = Threads.daemon("dial", dial);
+        thread.start();
+        Guest.WAIT.untilValue(thread::getState, Thread.State.TIMED_WAITING::equals);
+        abandon.accept(thread);
+        assertThatThrownBy(dial::get).hasCauseInstanceOf(IOException.class).hasMessageNotContaining("no reply");
+        guest.air.setRange((lower, higher) -> true);
     }
 
     private static void eachDialReachesTheDatabaseThatItHeard(Guest guest) throws Exception {
