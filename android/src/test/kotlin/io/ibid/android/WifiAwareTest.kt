@@ -25,6 +25,16 @@ class WifiAwareTest : RadioFixture() {
     )
 
     @Test
+    fun the_messages_of_a_dial_keep_their_bytes() {
+        val messages = (1..4).map { kind -> DialMessage.parse(byteArrayOf(kind.toByte(), 0, 0, 1, 2, -1, -2, 10, 0, 0, 1))!! }
+        assertThat(messages.map { it.javaClass.simpleName }).containsExactly("Request", "Ready", "Listening", "Rejected")
+        assertThat(messages.map { it.dial }).containsOnly(258)
+        val listening = messages[2] as DialMessage.Listening
+        assertThat(listening.port).isEqualTo(65_534)
+        assertThat(listening.address).isEqualTo(byteArrayOf(10, 0, 0, 1))
+    }
+
+    @Test
     fun a_damaged_response_is_repeated_and_makes_no_second_data_path() {
         var sent = 0
         far.aware.interfere = { if (++sent == 2) it.copyOf(6) else it }

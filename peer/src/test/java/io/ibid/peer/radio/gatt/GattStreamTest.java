@@ -107,6 +107,7 @@ class GattStreamTest {
     @Test
     void info_names_the_psm_also_in_a_later_version() throws IOException {
         assertThat(GattProfile.info(128)).isEqualTo(hex("01 0080"));
+        assertThat(GattProfile.info(128, hex("0a0b"))).isEqualTo(hex("01 0080 0a0b"));
         assertThat(GattProfile.psm(hex("02 00ff 1234"))).isEqualTo(255);
         assertThatThrownBy(() -> GattProfile.psm(hex("01 00"))).hasMessageContaining("malformed");
     }
