@@ -116,6 +116,24 @@ class RadioTest {
         }
     }
 
+    /** A link lasts at most 30 s, and the manuals take 80 s. Each neighbor resumes its own transfer when the newcomer passes again. */
+    @Test
+    @Tag("long")
+    void a_first_sync_completes_although_the_device_keeps_walking_from_neighbor_to_neighbor() {
+        List<SimulatedPeer> crew = IntStream.rangeClosed(0, 6)
+                .mapToObj(i -> radios.device(10.0 * i, MANUALS))
+                .toList();
+        radios.writeManuals(crew.get(3), 1_500);
+        lab.run(600_000);
+        assertThat(crew).allMatch(RadioLab::hasManuals);
+        SimulatedPeer newcomer = radios.device(0, MANUALS);
+        for (int seconds = 0; !hasManuals(newcomer); seconds++) {
+            assertThat(seconds).isLessThan(900);
+            newcomer.antenna().moveTo(Math.abs(seconds % 120 - 60));
+            lab.run(1_000);
+        }
+    }
+
     @Test
     void edits_overtake_a_backfill_and_a_photo_in_both_directions() {
         editWhileServing(1);
