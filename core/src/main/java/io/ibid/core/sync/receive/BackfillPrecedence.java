@@ -23,15 +23,19 @@ final class BackfillPrecedence {
 
     private final ReceiveContext context;
     private final Group group;
-    private final Supplier<Set<QueryKey>> openQueries;
+    private final LocalSubscriptions subscriptions;
+
+    /** By id. Keys are costly to compare, so only a session that may wait looks them up. */
+    private final Supplier<Set<Long>> openQueries;
 
     /** Kept until the unit is applied, although its CUT closes the lane. */
-    private Set<QueryKey> runningQueries = Collections.emptySet();
+    private Set<Long> runningQueries = Collections.emptySet();
 
     private long progressMs;
     private long waitsUntilMs = Long.MIN_VALUE;
 
-    BackfillPrecedence(ReceiveContext context, Supplier<Set<QueryKey>> openQueries) {
+    BackfillPrecedence(ReceiveContext context, LocalSubscriptions subscriptions, Supplier<Set<Long>> openQueries) {
+        this.subscriptions = subscriptions;
         this.context = context;
         this.group = context.registry().backfillGroup();
         this.openQueries = openQueries;
@@ -42,23 +46,22 @@ final class BackfillPrecedence {
                 && AirtimeThreshold.PARALLEL_BACKFILL_BYTES.isExceededBy(estimatedBytes);
         // Queries are reconciled in order, so a small backfill ends the wait of those before it.
         waitsUntilMs = mayWait ? context.monotonicMs() + estimatedBytes / SLOWEST_BYTES_PER_MS : Long.MIN_VALUE;
+        if (!runningQueries.isEmpty()) {
+            runningQueries = openQueries.get();
+        }
     }
 
     /** A session that has begun never waits, so no two wait for each other. */
     boolean mustWait() {
         return context.monotonicMs() < waitsUntilMs
                 && !group.running.contains(this)
-                && group.running.stream().anyMatch(other -> other.deliversAnyOf(openQueries.get()));
+                && group.running.stream()
+                        .anyMatch(other -> other.deliversAnyOf(subscriptions.keysOf(openQueries.get())));
     }
 
     private boolean deliversAnyOf(Set<QueryKey> queries) {
-        return !Collections.disjoint(runningQueries, queries)
+        return !Collections.disjoint(subscriptions.keysOf(runningQueries), queries)
                 && !AirtimeThreshold.STALLED_BACKFILL_MS.isReachedBy(context.monotonicMs() - progressMs);
-    }
-
-    void onQueryStarted() {
-        leave();
-        onProgress();
     }
 
     void onProgress() {

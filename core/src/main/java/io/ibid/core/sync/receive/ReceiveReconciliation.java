@@ -164,7 +164,7 @@ final class ReceiveReconciliation {
             }
             long id = queue.remove();
             if (queries.isWanted(id)) {
-                precedence.onQueryStarted();
+                precedence.onProgress();
                 start(id);
             }
         }

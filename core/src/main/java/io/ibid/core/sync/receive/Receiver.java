@@ -112,7 +112,7 @@ public final class Receiver {
         held = new HeldResponder(context, lanes, queries, reusable, key);
         progressive = new ProgressiveApplier(context, lanes, queries, tokens, writer, unit, held);
         flowControl = new FlowControl(context, lanes, unit, reusable);
-        precedence = new BackfillPrecedence(context, () -> queries.keysOf(lanes.backfillQueries()));
+        precedence = new BackfillPrecedence(context, queries, lanes::backfillQueries);
         reconciliation = new ReceiveReconciliation(context, queries, key, precedence);
         antiEntropy = new AntiEntropy(context, queries, tokens, reconciliation);
     }
