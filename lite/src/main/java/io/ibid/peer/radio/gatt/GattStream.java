@@ -11,7 +11,11 @@ import java.nio.ByteBuffer;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -20,9 +24,10 @@ import org.slf4j.Logger;
 
 /**
  * A byte stream over GATT's writes and notifications. These have no flow control, and systems drop them without an error. So each {@link
- * Piece} is numbered, a gap ends the stream, and a sender stays within the credit of its receiver.
+ * Piece} is numbered, a lasting gap ends the stream, and a sender stays within the credit of its receiver. Enhanced ATT spreads pieces
+ * over several channels, so the receiver restores their order.
  *
- * <p>One thread reads and one writes. Any thread may deliver pieces, in the order of their arrival, or end the stream.
+ * <p>One thread reads and one writes. Any thread may deliver pieces or end the stream.
  */
 public final class GattStream {
     private static final Logger log = Logs.of(GattStream.class);
@@ -35,6 +40,9 @@ public final class GattStream {
 
     /** A fifth of a second on a usual link. Both ends derive their first credit from it, so it is part of the protocol. */
     private static final int WINDOW_BYTES = 4_000;
+
+    /** How long the reader waits for a missing piece while nothing else happens. */
+    private static final long GAP_SECONDS = 5;
 
     private static final byte[] NO_PAYLOAD = {};
 
@@ -68,6 +76,10 @@ public final class GattStream {
 
     private final Condition changed = lock.newCondition();
     private final Queue<byte[]> unread = new ArrayDeque<>();
+
+    /** By sequence, at most 127 ahead of the next one. */
+    private final Map<Byte, Piece> early = new HashMap<>();
+
     private Phase phase = new Open();
     private byte receiveSequence;
     private int credit;
@@ -121,19 +133,19 @@ public final class GattStream {
         }
         lock.lock();
         try {
-            if (phase instanceof Open) {
-                apply(piece);
+            if ((byte) (piece.sequence() - receiveSequence) < 0 || early.put(piece.sequence(), piece) != null) {
+                fail("a piece was repeated");
             }
+            while (phase instanceof Open && early.containsKey(receiveSequence)) {
+                apply(Objects.requireNonNull(early.remove(receiveSequence++)));
+            }
+            changed.signalAll();
         } finally {
             lock.unlock();
         }
     }
 
     private void apply(Piece piece) {
-        if (piece.sequence() != receiveSequence++) {
-            fail("a piece was lost or reordered");
-            return;
-        }
         credit = Math.min(windowPieces, credit + piece.credit());
         if (piece.kind() == Kind.CLOSE) {
             close();
@@ -142,7 +154,6 @@ public final class GattStream {
         } else if (piece.kind() == Kind.DATA) {
             unread.add(piece.payload());
         }
-        changed.signalAll();
     }
 
     /** Ends the stream. Its reader still gets the bytes that have arrived. Does not block. */
@@ -160,6 +171,7 @@ public final class GattStream {
         try {
             if (phase instanceof Open) {
                 phase = last;
+                log.debug("A GATT stream has ended: {}", last);
                 changed.signalAll();
                 Platform.current()
                         .newIoThread("ibid-gatt-close", this::disconnect)
@@ -223,7 +235,11 @@ public final class GattStream {
     private void awaitChange() throws IOException {
         requireOpen();
         try {
-            changed.await();
+            if (early.isEmpty()) {
+                changed.await();
+            } else if (!changed.await(GAP_SECONDS, TimeUnit.SECONDS) && !early.isEmpty()) {
+                fail("a piece was lost");
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("waiting for the GATT stream was interrupted");

@@ -12,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -79,13 +80,22 @@ class GattStreamTest {
     }
 
     @Test
-    void a_reordered_piece_ends_the_stream_before_its_bytes_are_read() throws IOException {
+    void reordered_pieces_are_read_in_order_and_a_repeated_one_ends_the_stream() throws IOException {
         listener = GattStream.accept(hex("0007 00 00 01f4"), notifications);
         for (String piece : List.of("0007 01 40 0a", "0008 02 40 ff", "00", "0007 03 40 0c", "0007 02 40 0b")) {
             listener.receive(hex(piece));
         }
-        assertThat(listener.input().read()).isEqualTo(10);
-        assertThatThrownBy(listener.input()::read).hasMessageContaining("lost or reordered");
+        listener.receive(hex("0007 03 40 0c"));
+        assertThat(listener.input().readNBytes(3)).isEqualTo(hex("0a0b0c"));
+        assertThatThrownBy(listener.input()::read).hasMessageContaining("repeated");
+    }
+
+    @Test
+    @Tag("slow")
+    void a_lost_piece_ends_the_stream_and_no_later_byte_is_read() {
+        listener = GattStream.accept(hex("0007 00 00 01f4"), notifications);
+        listener.receive(hex("0007 02 40 0b"));
+        assertThatThrownBy(listener.input()::read).hasMessageContaining("was lost");
     }
 
     @Test
