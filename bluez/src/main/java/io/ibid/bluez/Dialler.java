@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.freedesktop.dbus.types.Variant;
 import org.slf4j.Logger;
@@ -30,6 +31,9 @@ final class Dialler {
     private final String adapter;
     private final Connections connections;
     private final int mtuMax;
+
+    /** Channels in a row that have opened, and carried nothing. Addresses change, so they are not counted for each device. */
+    private final AtomicInteger silentChannels = new AtomicInteger();
 
     private record Service(String path, int psm) {}
 
@@ -80,7 +84,8 @@ final class Dialler {
     }
 
     private DittoByteStream openStream(String device, Service service, Lease lease) throws IOException {
-        int psm = service.psm();
+        boolean isGattsTurn = silentChannels.compareAndSet(CHANNEL_ATTEMPTS, CHANNEL_ATTEMPTS - 1);
+        int psm = isGattsTurn ? GattProfile.NO_PSM : service.psm();
         for (int attempt = 0; psm != GattProfile.NO_PSM && attempt < CHANNEL_ATTEMPTS; attempt++) {
             try {
                 return openChannel(device, psm, lease);
@@ -116,7 +121,10 @@ final class Dialler {
         lease.onEnd(socket::close);
         try {
             socket.connect(Address.of(daemon, device, Daemon.DEVICE), psm);
-            return new L2capStream(socket).heldBy(lease);
+            L2capStream stream = new L2capStream(socket);
+            silentChannels.incrementAndGet();
+            var unused = stream.firstPacket.thenRun(() -> silentChannels.set(0));
+            return stream.heldBy(lease);
         } catch (IOException failed) {
             socket.close();
             throw failed;

@@ -4,6 +4,7 @@ import io.ibid.peer.radio.gatt.GattProfile;
 import io.ibid.transports.DittoRadio;
 import io.ibid.transports.DittoRadio.ScanMode;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -57,7 +58,10 @@ final class Discovery {
             start();
         } else {
             sightings.values().removeIf(sighting -> msSince(sighting.atNanos()) > SIGHTING_MS);
-            sightings.values().forEach(this::report);
+            // The SDK dials the address that it has heard last.
+            sightings.values().stream()
+                    .sorted(Comparator.comparingLong(Sighting::atNanos))
+                    .forEach(this::report);
         }
         mode = wanted;
         appliedAtNanos = System.nanoTime();

@@ -7,11 +7,15 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
 
 /** The packets of an L2CAP channel as a stream of bytes. */
 final class L2capStream {
     private static final int PACKET_BYTES_MIN = 20;
     private static final int PACKET_BYTES_MAX = 672;
+
+    /** Completes when the reader has got a packet. */
+    final CompletableFuture<Boolean> firstPacket = new CompletableFuture<>();
 
     private final L2capSocket socket;
     private final byte[] received;
@@ -51,6 +55,7 @@ final class L2capStream {
                 if (size == 0) {
                     return -1;
                 }
+                firstPacket.complete(true);
                 unread.clear().limit(size);
             }
             int count = Math.min(length, unread.remaining());

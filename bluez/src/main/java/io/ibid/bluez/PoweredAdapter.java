@@ -18,6 +18,7 @@ final class PoweredAdapter {
     private final Acceptor acceptor;
     private final Advertiser advertiser;
     private final Discovery discovery;
+    private final DeviceCache devices;
     private final Dialler dialler;
     private final Runnable stopObserving;
 
@@ -35,6 +36,7 @@ final class PoweredAdapter {
         this.acceptor = new Acceptor(daemon, path, connections, listener);
         this.advertiser = new Advertiser(daemon, path, settings, onChange);
         this.discovery = new Discovery(daemon, path, listener);
+        this.devices = new DeviceCache(daemon, path);
         this.dialler = new Dialler(daemon, path, connections, settings.mtuRequest());
         this.stopObserving = daemon.observe(this::observe);
     }
@@ -45,6 +47,7 @@ final class PoweredAdapter {
             onChange.run();
         } else if (change.type().equals(Daemon.DEVICE) && change.path().startsWith(path + "/")) {
             discovery.observe(change);
+            devices.observe(change);
             if (change.clears("Connected")) {
                 connections.onDisconnected(change.path());
             } else if (change.sets("Connected")) {
@@ -82,6 +85,7 @@ final class PoweredAdapter {
             isScanDenied = problem.kind() == Kind.NO_SCAN_PERMISSION;
             refusals.add(problem);
         }
+        devices.trimTo(DeviceCache.DEVICES_MAX);
         return refusals;
     }
 

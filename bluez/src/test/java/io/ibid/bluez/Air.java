@@ -5,9 +5,11 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -23,13 +25,14 @@ final class Air {
     private static final int ENDED_LOCALLY = 0x16;
 
     private static final int SIGNALLING_CHANNEL = 5;
-    private static final int FIRST_DYNAMIC_CHANNEL = 0x40;
+    private static final int FIRST_DYNAMIC_PSM = 0x80;
     private static final int CHANNEL_REQUEST = 0x14;
     private static final byte UNUSED_PSM = (byte) 0xff;
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(Threads.daemons("air"));
     private final List<Controller> controllers = new ArrayList<>();
     private final Map<Short, Link> links = new HashMap<>();
+    private final Set<ChannelEnd> dialledChannels = new HashSet<>();
     private BiPredicate<Integer, Integer> isInRange = (lower, higher) -> true;
     private boolean allowsChannels = true;
     private long channelBytes;
@@ -46,6 +49,8 @@ final class Air {
             return end == central ? peripheral : central;
         }
     }
+
+    private record ChannelEnd(short link, Controller owner, int id) {}
 
     Air() {
         timer.scheduleWithFixedDelay(this::advertise, 0, ADVERTISING_MS, TimeUnit.MILLISECONDS);
@@ -67,6 +72,7 @@ final class Air {
         channelBytes = 0;
     }
 
+    /** What the listeners have sent on the driver's channels. */
     synchronized long channelBytes() {
         return channelBytes;
     }
@@ -126,7 +132,7 @@ final class Air {
         }
         if ((packet[2] & 0x30) == 0) {
             packet[2] |= 0x20; // a first fragment has other flags on its way to the host
-            inspect(packet);
+            inspect(link, sender, packet);
         }
         link.queue().add(() -> {
             link.otherThan(sender).send(packet);
@@ -138,12 +144,19 @@ final class Air {
         timer.schedule(() -> deliver(link), arrival - now, TimeUnit.NANOSECONDS);
     }
 
-    private void inspect(byte[] firstFragment) {
+    /** BlueZ opens channels of its own for Enhanced ATT. They have a fixed PSM, and are neither counted nor misdirected. */
+    private void inspect(Link link, Controller sender, byte[] firstFragment) {
         int channel = Controller.u16(firstFragment, 7);
-        if (channel >= FIRST_DYNAMIC_CHANNEL) {
+        if (dialledChannels.contains(new ChannelEnd(link.handle(), link.otherThan(sender), channel))) {
             channelBytes += Controller.u16(firstFragment, 5);
-        } else if (!allowsChannels && channel == SIGNALLING_CHANNEL && firstFragment[9] == CHANNEL_REQUEST) {
-            firstFragment[13] = UNUSED_PSM;
+        } else if (channel == SIGNALLING_CHANNEL
+                && firstFragment[9] == CHANNEL_REQUEST
+                && Controller.u16(firstFragment, 13) >= FIRST_DYNAMIC_PSM) {
+            if (allowsChannels) {
+                dialledChannels.add(new ChannelEnd(link.handle(), sender, Controller.u16(firstFragment, 15)));
+            } else {
+                firstFragment[13] = UNUSED_PSM;
+            }
         }
     }
 

@@ -17,6 +17,8 @@ enum Scenario {
     CONTRACT_OVER_GATT,
     TWO_DATABASES_ON_ONE_ADAPTER,
     DIALS_OUT_OF_RANGE,
+    SILENT_CHANNELS,
+    SURPLUS_DEVICES,
     CHAIN_OVER_L2CAP,
     CHAIN_OVER_GATT,
     PROBLEMS_HEAL;
@@ -30,6 +32,8 @@ enum Scenario {
             case TWO_DATABASES_ON_ONE_ADAPTER -> eachDialReachesTheDatabaseThatItHeard(guest);
             case CHAIN_OVER_L2CAP, CHAIN_OVER_GATT -> Chain.check(guest);
             case DIALS_OUT_OF_RANGE -> aDialEndsWithItsThreadOrRadio(guest);
+            case SILENT_CHANNELS -> twoSilentChannelsLeadToGatt(guest);
+            case SURPLUS_DEVICES -> aSurplusDeviceIsRemovedUnlessItIsConnected();
             case PROBLEMS_HEAL -> Healing.check(guest);
         }
         assertThat(guest.air.channelBytes() > 0)
@@ -39,6 +43,50 @@ enum Scenario {
 
     private static RadioContract.Device device(Guest guest, int adapter) {
         return new RadioContract.Device(Guest.driver(adapter), isOn -> guest.setPowered(adapter, isOn));
+    }
+
+    private static void twoSilentChannelsLeadToGatt(Guest guest) {
+        try (Probe dialler = new Probe(Guest.driver(0));
+                Probe listener = new Probe(Guest.driver(1)).advertising()) {
+            for (int channel = 0; channel < 2; channel++) {
+                long before = guest.air.channelBytes();
+                dialler.dial(any -> true, unread -> new byte[0]);
+                Guest.WAIT.untilTrue(() -> guest.air.channelBytes() > before);
+            }
+            long greetingBytes = guest.air.channelBytes();
+            dialler.reach(listener);
+            assertThat(guest.air.channelBytes()).isEqualTo(greetingBytes);
+            dialler.reach(listener);
+            assertThat(guest.air.channelBytes()).isGreaterThan(greetingBytes);
+        }
+    }
+
+    /** Uses the adapter that has not scanned yet. */
+    private static void aSurplusDeviceIsRemovedUnlessItIsConnected() throws IOException {
+        String adapter = "/org/bluez/hci3";
+        Bus bus = Bus.connect(Machine.local().busAddress(), () -> {});
+        try (Probe scanner = new Probe(Guest.driver(3));
+                Probe neighbour = new Probe(Guest.driver(1))) {
+            Daemon daemon = Daemon.attach(bus, bus.bluezOwner(), Machine.local(), () -> {});
+            DeviceCache cache = new DeviceCache(daemon, adapter);
+            daemon.observe(change -> {
+                if (change.type().equals(Daemon.DEVICE) && change.path().startsWith(adapter)) {
+                    cache.observe(change);
+                }
+            });
+            String passed;
+            try (Probe passerBy = new Probe(Guest.driver(2)).advertising()) {
+                passed = Handle.parse(scanner.find(any -> true)).device();
+            }
+            scanner.reach(neighbour.advertising());
+            Guest.WAIT.untilTrue(() -> daemon.paths(Daemon.DEVICE, adapter).stream()
+                    .anyMatch(path -> daemon.is(path, Daemon.DEVICE, "Connected")));
+            cache.trimTo(0);
+            Guest.WAIT.untilTrue(() -> !daemon.paths(Daemon.DEVICE, adapter).contains(passed));
+            assertThat(daemon.paths(Daemon.DEVICE, adapter)).hasSize(1);
+        } finally {
+            bus.close();
+        }
     }
 
     private static void aDialEndsWithItsThreadOrRadio(Guest guest) {
