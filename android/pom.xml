@@ -45,12 +45,16 @@
         <version>${kotlin}</version>
         <configuration>
           <jvmTarget>${maven.compiler.release}</jvmTarget>
-          <javaParameters>true</javaParameters>
           <args><arg>-Werror</arg></args>
         </configuration>
         <executions>
           <execution><id>compile</id><goals><goal>compile</goal></goals></execution>
-          <execution><id>test-compile</id><goals><goal>test-compile</goal></goals></execution>
+          <execution>
+            <id>test-compile</id>
+            <goals><goal>test-compile</goal></goals>
+            <!-- For the tests' desugared record. R8 fails to write a class file whose kept method has parameter names. -->
+            <configuration><javaParameters>true</javaParameters></configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
