@@ -4,7 +4,6 @@
   </appender>
   <logger name="io.ibid.bluez" level="DEBUG"/>
   <logger name="io.ibid.peer.radio" level="DEBUG"/>
-  <logger name="io.ibid.core.mesh.ConnectionChooser" level="DEBUG"/>
   <logger name="org.freedesktop.dbus" level="WARN"/>
   <root level="INFO"><appender-ref ref="stdout"/></root>
 </configuration>
