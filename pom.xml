@@ -316,7 +316,7 @@
       <id>checked</id>
       <activation><property><name>!fast</name></property></activation>
       <!-- They bring a formatter and Spring, which ./ibid shall not have to fetch when it builds itself. -->
-      <modules><module>.mvn/format</module><module>kotlin</module><module>kotlin-sdk</module><module>android</module><module>examples</module><module>examples/android-tests</module><module>distribution</module><module>acceptance</module></modules>
+      <modules><module>.mvn/format</module><module>kotlin</module><module>kotlin-sdk</module><module>android</module><module>web</module><module>examples</module><module>examples/android-tests</module><module>distribution</module><module>acceptance</module></modules>
       <build>
         <plugins>
           <plugin>
