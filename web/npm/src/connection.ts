@@ -1,0 +1,24 @@
+import type { DittoError } from './errors.ts';
+
+/** Standing state in the engine, such as an observer or a subscription. */
+export interface Watch {
+  /** The id of the call. It stays the same with a new leader. */
+  readonly id: number;
+  /** Ends the watch. No event follows. Cancelling twice is harmless. */
+  cancel(): void;
+}
+
+/**
+ * The calls of one `Ditto` to the engine, which runs in a worker of this tab or of another.
+ *
+ * Calls start in the order in which they were made, with a new leader too. Arguments are encoded at once, so the caller
+ * may change them afterwards.
+ */
+export interface Connection {
+  /** Makes a call with one reply. A new leader gets an unanswered request again, with the same client and id. */
+  request<T>(method: string, args?: object): Promise<T>;
+  /** Makes a call with events. A new leader gets it again. An error ends it. Throws if the connection is closed. */
+  watch<T>(method: string, args: object, onEvent: (event: T) => void, onError: (error: DittoError) => void): Watch;
+  /** Waits for the unanswered requests, and ends all watches. */
+  close(): Promise<void>;
+}

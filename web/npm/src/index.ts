@@ -1,0 +1,2 @@
+export { DittoConfig, type DittoConfigConnect } from './config.ts';
+export { Ditto } from './ditto.ts';
