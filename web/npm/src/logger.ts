@@ -1,0 +1,154 @@
+import { DittoError, messageOf } from './errors.js';
+import { fileError, nodeFiles } from './node-files.js';
+
+export type LogLevel = 'Error' | 'Warning' | 'Info' | 'Debug' | 'Verbose';
+export type CustomLogCallback = (logLevel: LogLevel, message: string) => void;
+
+const LEVELS: readonly LogLevel[] = ['Error', 'Warning', 'Info', 'Debug', 'Verbose'];
+const CONSOLE = { Error: 'error', Warning: 'warn', Info: 'info', Debug: 'debug', Verbose: 'debug' } as const;
+const MAX_RECENT_LINES = 2_000;
+const MAX_RECENT_LINE_LENGTH = 2_000;
+
+const recent: { timestamp: Date; level: LogLevel; message: string }[] = [];
+let minimum: LogLevel = 'Info';
+let callback: CustomLogCallback | undefined;
+let file: string | undefined;
+let inCallback = false;
+
+/** The log of the library and of its engine, one for a page or a process. Lines go to the console, the callback and the log file. */
+export class Logger {
+  static enabled = true;
+
+  private constructor() {}
+
+  /** `Info` by default. */
+  static get minimumLogLevel(): LogLevel {
+    return minimum;
+  }
+
+  static set minimumLogLevel(level: LogLevel) {
+    rank(level);
+    minimum = level;
+  }
+
+  static get customLogCallback(): CustomLogCallback | undefined {
+    return callback;
+  }
+
+  /** Replaces the callback; `undefined` removes it. */
+  static async setCustomLogCallback(next: CustomLogCallback | undefined | null): Promise<void> {
+    if (next != null && typeof next !== 'function') {
+      throw new TypeError(`The log callback must be a function, not ${typeof next}`);
+    }
+    callback = next ?? undefined;
+  }
+
+  static get logFile(): string | undefined {
+    return file;
+  }
+
+  /** In Node, also appends the lines to this file; `undefined` turns that off. A browser warns at the first line. */
+  static setLogFile(path: string | undefined | null): void {
+    file = path || undefined;
+  }
+
+  /** In Node, writes the last 2,000 lines down to `Debug` to a new file, as gzip of JSON lines. Returns its size in bytes. */
+  static async exportToFile(path: string): Promise<number> {
+    const fs = nodeFiles('Logger.exportToFile');
+    const lines = new Blob(recent.map((line) => `${JSON.stringify(line)}\n`));
+    const gzip = await new Response(lines.stream().pipeThrough(new CompressionStream('gzip'))).arrayBuffer();
+    try {
+      await fs.promises.writeFile(path, new Uint8Array(gzip), { flag: 'wx' });
+    } catch (cause) {
+      throw fileError(`Exporting the log to ${path}`, cause);
+    }
+    return gzip.byteLength;
+  }
+
+  static log(level: LogLevel, message: string): void {
+    const isShown = rank(level) <= rank(minimum) && Logger.enabled;
+    remember(level, String(message));
+    if (isShown) {
+      console[CONSOLE[level]](`[ibid] ${message}`);
+      appendToFile(level, message);
+      passToCallback(level, message);
+    }
+  }
+
+  static error(message: string): void {
+    Logger.log('Error', message);
+  }
+
+  static warning(message: string): void {
+    Logger.log('Warning', message);
+  }
+
+  static info(message: string): void {
+    Logger.log('Info', message);
+  }
+
+  static debug(message: string): void {
+    Logger.log('Debug', message);
+  }
+
+  static verbose(message: string): void {
+    Logger.log('Verbose', message);
+  }
+}
+
+/** Runs a handler of the application. What it throws or rejects with is logged, so that it cannot stop other handlers. */
+export function callHandler(name: string, handler: () => unknown): void {
+  const report = (thrown: unknown) => Logger.error(`${name} failed: ${messageOf(thrown)}`);
+  try {
+    const result = handler();
+    if (result instanceof Promise) {
+      result.catch(report);
+    }
+  } catch (thrown) {
+    report(thrown);
+  }
+}
+
+function rank(level: LogLevel): number {
+  if (!LEVELS.includes(level)) {
+    throw new DittoError('validation/invalid', `The log level ${level} is none of ${LEVELS.join(', ')}`);
+  }
+  return LEVELS.indexOf(level);
+}
+
+function remember(level: LogLevel, message: string): void {
+  if (level !== 'Verbose') {
+    recent.push({ timestamp: new Date(), level, message: message.slice(0, MAX_RECENT_LINE_LENGTH) });
+  }
+  if (recent.length > MAX_RECENT_LINES) {
+    recent.shift();
+  }
+}
+
+function appendToFile(level: LogLevel, message: string): void {
+  const path = file;
+  if (!path) {
+    return;
+  }
+  try {
+    nodeFiles('Logger.setLogFile').appendFileSync(path, `${new Date().toISOString()} ${level} ${message}\n`);
+  } catch (thrown) {
+    file = undefined;
+    Logger.warning(`Logging to ${path} has stopped: ${messageOf(thrown)}`);
+  }
+}
+
+/** A line that the callback logs itself is not passed to it again. */
+function passToCallback(level: LogLevel, message: string): void {
+  if (inCallback) {
+    return;
+  }
+  inCallback = true;
+  try {
+    callback?.(level, message);
+  } catch (thrown) {
+    Logger.error(`The log callback failed: ${messageOf(thrown)}`);
+  } finally {
+    inCallback = false;
+  }
+}

@@ -1,0 +1,26 @@
+import { DittoError, type ErrorCode, messageOf } from './errors.js';
+
+/** Node's `fs`. It is looked up and not imported, so that a bundler for browsers has nothing to resolve. */
+export function nodeFiles(operation: string): typeof import('node:fs') {
+  const fs = globalThis.process?.getBuiltinModule?.('node:fs');
+  if (!fs) {
+    throw new DittoError('unsupported', `${operation} needs the file system of Node, which a browser lacks`);
+  }
+  return fs;
+}
+
+const CODES: Record<string, ErrorCode> = {
+  EEXIST: 'io/already-exists',
+  ENOENT: 'io/not-found',
+  EACCES: 'io/permission-denied',
+  EPERM: 'io/permission-denied',
+};
+
+/** The error for a failed call of `fs`. */
+export function fileError(operation: string, cause: unknown): DittoError {
+  if (cause instanceof DittoError) {
+    return cause;
+  }
+  const code = CODES[(cause as { code?: string }).code ?? ''] ?? 'io/operation-failed';
+  return new DittoError(code, `${operation} failed: ${messageOf(cause)}`, { cause });
+}
