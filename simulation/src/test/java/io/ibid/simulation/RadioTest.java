@@ -49,6 +49,15 @@ class RadioTest {
     }
 
     @Test
+    void slow_devices_dial_although_their_clocks_advance_while_they_decide() {
+        List<SimulatedPeer> chain =
+                List.of(radios.device(0, NOTES), radios.device(14, NOTES), radios.device(28, NOTES));
+        chain.forEach(SimulatedPeer::tickAtEachClockRead);
+        assertThat(radios.msUntilANoteArrives(chain.getFirst(), chain.getLast()))
+                .isLessThan(10_000);
+    }
+
+    @Test
     void a_hello_may_be_longer_than_a_bluetooth_frame() {
         SimulatedPeer a = radios.device(0, NOTES);
         SimulatedPeer b = radios.device(5, NOTES);

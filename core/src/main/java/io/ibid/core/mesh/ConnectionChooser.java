@@ -246,7 +246,7 @@ public final class ConnectionChooser {
                 peer.resolveKey(mesh);
                 long dueMs = isDialing(peer.candidate()) ? Long.MAX_VALUE : Math.max(peer.dueMs(), turnMs);
                 if (gate != null) {
-                    dueMs = Math.max(dueMs, gate.opensAtMs(peer.candidate()));
+                    dueMs = Math.max(dueMs, gate.opensAtMs(peer.candidate(), nowMs));
                 }
                 boolean isWeak = gate != null && gate.isWeak(peer.candidate());
                 peer.publishStatus(rule.consider(peer, dueMs <= nowMs, isWeak));

@@ -7,8 +7,8 @@ interface DialGate {
     /** Precedes each evaluation of the connection rule. */
     void onNeighbors(List<Neighbor> neighbors);
 
-    /** The earliest time for a dial; {@link Long#MAX_VALUE} if that is unknown. */
-    long opensAtMs(Candidate candidate);
+    /** The earliest time for a dial: {@code nowMs} if the gate is open, and {@link Long#MAX_VALUE} if the time is unknown. */
+    long opensAtMs(Candidate candidate, long nowMs);
 
     /** Precedes a dial. If it returns false, the gate stays shut until the source has heard the candidate again. */
     boolean confirmDial(Candidate candidate);

@@ -355,8 +355,7 @@ public final class RadioScheduler {
         }
 
         @Override
-        public long opensAtMs(Candidate candidate) {
-            long nowMs = clock.monotonicMs();
+        public long opensAtMs(Candidate candidate, long nowMs) {
             HeardDevice device = devices.get(candidate.addresses().getFirst());
             if (isDialing || device == null || hasLinkAsGood(device)) {
                 return Long.MAX_VALUE;

@@ -70,6 +70,8 @@ public final class SimulatedPeer {
     private final Machine machine;
     private final byte[] key = new byte[PeerKey.LENGTH];
     private long skewMs;
+    private long msPerClockRead;
+    private long clockReadsMs;
     private int place;
     private boolean isRestored;
     private Permissions withoutLogin = Permissions.ALL;
@@ -175,6 +177,11 @@ public final class SimulatedPeer {
 
     public void jumpClock(long ms) {
         skewMs += ms;
+    }
+
+    /** Lets the monotonic clock advance within a task too, as it does on a slow processor. */
+    public void tickAtEachClockRead() {
+        msPerClockRead = 1;
     }
 
     /** Opens the database, subscribes and dials the neighbours. */
@@ -467,7 +474,8 @@ public final class SimulatedPeer {
 
         @Override
         public long monotonicMs() {
-            return time.nowUs() / 1_000;
+            clockReadsMs += msPerClockRead;
+            return time.nowUs() / 1_000 + clockReadsMs;
         }
 
         @Override
