@@ -116,6 +116,11 @@ final class Discovery {
         }
     }
 
+    /** The device may have left, and a repeated sighting would start a dial that occupies the radio in vain. */
+    void onDisconnected(String device) {
+        sightings.remove(device);
+    }
+
     private void report(Sighting sighting) {
         listener.onSeen(sighting.handle().text(), sighting.handle().advertisement(), sighting.rssi());
     }

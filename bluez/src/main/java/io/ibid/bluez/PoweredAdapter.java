@@ -8,6 +8,8 @@ import io.ibid.transports.DittoRadio.ScanMode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** An adapter, until it is switched off or removed. The radio's thread calls it, and any thread may dial. */
 final class PoweredAdapter {
@@ -21,6 +23,7 @@ final class PoweredAdapter {
     private final DeviceCache devices;
     private final Dialler dialler;
     private final Runnable stopObserving;
+    private final Set<String> connected = ConcurrentHashMap.newKeySet();
 
     private volatile boolean wasSwitchedOff;
 
@@ -39,6 +42,9 @@ final class PoweredAdapter {
         this.devices = new DeviceCache(daemon, path);
         this.dialler = new Dialler(daemon, path, connections, settings.mtuRequest());
         this.stopObserving = daemon.observe(this::observe);
+        daemon.paths(Daemon.DEVICE, path + "/").stream()
+                .filter(device -> daemon.is(device, Daemon.DEVICE, "Connected"))
+                .forEach(connected::add);
     }
 
     private void observe(Daemon.Change change) {
@@ -49,13 +55,21 @@ final class PoweredAdapter {
             discovery.observe(change);
             devices.observe(change);
             if (change.clears("Connected")) {
-                connections.onDisconnected(change.path());
+                onDisconnected(change.path());
             } else if (change.sets("Connected")) {
-                // A controller stops advertising when it accepts a connection, and Linux resumes only when that has
-                // ended.
-                advertiser.onStopped();
+                connected.add(change.path());
+                advertiser.onStopped(); // a controller stops advertising when it accepts a connection
             }
         }
+    }
+
+    /** BlueZ also reports each new and each removed device as not connected. */
+    private void onDisconnected(String device) {
+        if (connected.remove(device)) {
+            discovery.onDisconnected(device);
+            advertiser.onStopped(); // Linux resumes advertising now, but only until its next scan
+        }
+        connections.onDisconnected(device);
     }
 
     boolean isLost() {

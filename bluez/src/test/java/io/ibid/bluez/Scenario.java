@@ -17,6 +17,7 @@ enum Scenario {
     CONTRACT_OVER_GATT,
     TWO_DATABASES_ON_ONE_ADAPTER,
     DIALS_OUT_OF_RANGE,
+    LOST_LINK,
     SILENT_CHANNELS,
     SURPLUS_DEVICES,
     CHAIN_OVER_L2CAP,
@@ -32,6 +33,7 @@ enum Scenario {
             case TWO_DATABASES_ON_ONE_ADAPTER -> eachDialReachesTheDatabaseThatItHeard(guest);
             case CHAIN_OVER_L2CAP, CHAIN_OVER_GATT -> Chain.check(guest);
             case DIALS_OUT_OF_RANGE -> aDialEndsWithItsThreadOrRadio(guest);
+            case LOST_LINK -> aListenerStillAdvertisesAfterALostLinkAndAScan(guest);
             case SILENT_CHANNELS -> twoSilentChannelsLeadToGatt(guest);
             case SURPLUS_DEVICES -> aSurplusDeviceIsRemovedUnlessItIsConnected();
             case PROBLEMS_HEAL -> Healing.check(guest);
@@ -43,6 +45,17 @@ enum Scenario {
 
     private static RadioContract.Device device(Guest guest, int adapter) {
         return new RadioContract.Device(Guest.driver(adapter), isOn -> guest.setPowered(adapter, isOn));
+    }
+
+    private static void aListenerStillAdvertisesAfterALostLinkAndAScan(Guest guest) {
+        try (Probe leaver = new Probe(Guest.driver(0)).advertising();
+                Probe listener = new Probe(Guest.driver(1)).advertising();
+                Probe newcomer = new Probe(Guest.driver(2))) {
+            leaver.reach(listener);
+            guest.air.cut(link -> true);
+            listener.find(any -> true);
+            newcomer.reach(listener);
+        }
     }
 
     private static void twoSilentChannelsLeadToGatt(Guest guest) {
