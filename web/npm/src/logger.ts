@@ -1,5 +1,5 @@
-import { DittoError, messageOf } from './errors.js';
-import { fileError, nodeFiles } from './node-files.js';
+import { DittoError, messageOf } from './errors.ts';
+import { fileError, nodeFiles } from './node-files.ts';
 
 export type LogLevel = 'Error' | 'Warning' | 'Info' | 'Debug' | 'Verbose';
 export type CustomLogCallback = (logLevel: LogLevel, message: string) => void;

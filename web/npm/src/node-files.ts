@@ -1,4 +1,4 @@
-import { DittoError, type ErrorCode, messageOf } from './errors.js';
+import { DittoError, type ErrorCode, messageOf } from './errors.ts';
 
 /** Node's `fs`. It is looked up and not imported, so that a bundler for browsers has nothing to resolve. */
 export function nodeFiles(operation: string): typeof import('node:fs') {
