@@ -1,4 +1,4 @@
-/** Runs one database on the single thread of a worker, and routes the calls of its pages. */
+/** The single thread of a worker ({@link Loop}), and the calls of its pages ({@link Calls}). */
 @NullMarked
 package io.ibid.web.engine;
 

@@ -1,0 +1,40 @@
+/** The part `loop` of the engine's host: clocks, randomness, and the alarm that gives the engine its turns. */
+export interface LoopHost {
+  wallMs(): number;
+  monotonicMs(): number;
+  random(length: number): Uint8Array;
+  onWake(turn: () => void): void;
+  /** Asks for a turn after the delay. A turn that comes too early does no harm. */
+  wakeAfter(delayMs: number): void;
+}
+
+/** `setTimeout` treats a longer delay as none. */
+const DELAY_MAX_MS = 2 ** 31 - 1;
+
+export function createLoop(): LoopHost {
+  let turn = () => {};
+  let alarm: ReturnType<typeof setTimeout> | undefined;
+  const wakeSoon = immediate(() => turn());
+  return {
+    wallMs: () => Date.now(),
+    monotonicMs: () => performance.now(),
+    random: (length) => crypto.getRandomValues(new Uint8Array(length)),
+    onWake(task) {
+      turn = task;
+    },
+    wakeAfter(delayMs) {
+      clearTimeout(alarm);
+      if (delayMs > 0) alarm = setTimeout(turn, Math.min(delayMs, DELAY_MAX_MS));
+      else wakeSoon();
+    },
+  };
+}
+
+/** Browsers delay a nested `setTimeout` by 4 ms. Node drains a busy `MessagePort` before it looks at its sockets. */
+function immediate(task: () => void): () => void {
+  const { setImmediate } = globalThis as { setImmediate?: (task: () => void) => unknown };
+  if (setImmediate) return () => setImmediate(task);
+  const channel = new MessageChannel();
+  channel.port1.onmessage = task;
+  return () => channel.port2.postMessage(null);
+}

@@ -1,0 +1,72 @@
+package io.ibid.web.js;
+
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Value;
+import io.ibid.web.Engine;
+import io.ibid.web.engine.Calls;
+import io.ibid.web.engine.Loop;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.teavm.jso.JSExport;
+import org.teavm.jso.typedarrays.Uint8Array;
+
+/** The exports of the Wasm module, which runs one database. All but {@link #open} only post a task, so they take effect in order. */
+public final class Main {
+    private record Running(Loop loop, Calls calls, Engine engine) {}
+
+    private static @Nullable Running running;
+
+    private Main() {}
+
+    /** Opens the database. Returns null, or the failure as the CBOR of {@code {code, message}}. */
+    @JSExport
+    public static @Nullable Uint8Array open(Host host, Uint8Array optionsCbor) {
+        Loop loop = LoopBinding.start(host.getLoop());
+        Calls calls =
+                new Calls((client, id, kind, cbor) -> host.post(client, (double) id, kind.ordinal(), JsBytes.toJs(cbor)));
+        try {
+            Value.Struct options = (Value.Struct) Cbor.decodeAny(JsBytes.toJava(optionsCbor));
+            running = new Running(loop, calls, new Engine(loop, calls, options));
+            return null;
+        } catch (RuntimeException | Error e) {
+            loop.close();
+            return JsBytes.toJs(Cbor.encode(Calls.describe(e)));
+        }
+    }
+
+    /** Starts a request or a watch. */
+    @JSExport
+    public static void call(String client, double id, String method, Uint8Array cbor) {
+        byte[] arguments = JsBytes.toJava(cbor);
+        post(open -> open.calls().start(client, (long) id, method, arguments));
+    }
+
+    /** Ends a watch. */
+    @JSExport
+    public static void cancel(String client, double id) {
+        post(open -> open.calls().cancel(client, (long) id));
+    }
+
+    /** Reports a client that is gone for good. */
+    @JSExport
+    public static void disconnect(String client) {
+        post(open -> open.calls().disconnect(client));
+    }
+
+    /** Closes the database. Calls that have no answer by then get none. */
+    @JSExport
+    public static void close(Task done) {
+        if (running == null) {
+            done.run();
+        }
+        post(open -> open.engine().close(() -> done.run()));
+        running = null;
+    }
+
+    private static void post(Consumer<Running> task) {
+        Running open = running;
+        if (open != null) {
+            open.loop().execute(() -> task.accept(open));
+        }
+    }
+}

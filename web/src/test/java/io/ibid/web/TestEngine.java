@@ -1,0 +1,28 @@
+package io.ibid.web;
+
+import io.ibid.core.value.Value;
+import io.ibid.web.engine.TestCalls;
+import io.ibid.web.engine.TestLoop;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** An engine on the test's thread. */
+public final class TestEngine implements AutoCloseable {
+    public final TestLoop host = new TestLoop();
+    public final TestCalls page = new TestCalls(host);
+    public final Engine engine;
+
+    public TestEngine() {
+        this(Value.Struct.EMPTY.with("databaseID", Value.of("shop")));
+    }
+
+    public TestEngine(Value.Struct options) {
+        engine = new Engine(host.loop(), page.calls(), options);
+    }
+
+    @Override
+    public void close() {
+        AtomicBoolean isClosed = new AtomicBoolean();
+        host.loop().execute(() -> engine.close(() -> isClosed.set(true)));
+        host.await(isClosed::get);
+    }
+}
