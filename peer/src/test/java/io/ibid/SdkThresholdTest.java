@@ -29,6 +29,7 @@ import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.LogLines;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
+import io.ibid.peer.runtime.thread.ObserverThreads;
 import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.StatementWarnings;
 import io.ibid.peer.threshold.SdkThreshold;
@@ -78,6 +79,8 @@ class SdkThresholdTest {
 
     @Test
     void both_sides_of_every_threshold_give_the_right_result() throws Exception {
+        anIdleThreadEndsAndIsReplaced();
+        aWriteBeyondThePipelineWaits();
         for (long seed = 1; seed <= 5; seed++) {
             writesKeepTheirOrderAndSlowObserversSeeTheLast(seed);
         }
@@ -85,11 +88,12 @@ class SdkThresholdTest {
         onlyASlowContinuationIsOvertaken();
         moreContinuationsThanThreadsMayWaitForLaterStages();
         aBlockedListenerAndABlockedWorkerStopNothingElse();
-        closingEndsWorkThatDoesNotEndByItself();
+        aListenerThatIsNotSlowYetKeepsItsPlace();
         logFilesRotateInOrderAlsoAfterTheClockWasSetBack();
         aBlockedLogCallbackLosesLinesAndBlocksNobody();
         diagnosticsAndMetadataAreBounded();
         onlyRecentSupportBundlesCountTowardsTheRate();
+        closingEndsWorkThatDoesNotEndByItself(); // last, since abandoned work may still log
 
         assertThat(coverage.gaps(SdkThreshold.values())).isEmpty();
     }
@@ -154,6 +158,35 @@ class SdkThresholdTest {
                     .isEqualTo(expected);
             sawTheLast.await();
             assertThat(observed).allSatisfy(seen -> assertThat(seen).isSorted().doesNotHaveDuplicates());
+        }
+    }
+
+    private void anIdleThreadEndsAndIsReplaced() throws InterruptedException {
+        try (Tuning.Scope scope =
+                        production.with(SdkThreshold.IDLE_THREAD_MS, 1).install();
+                ObserverThreads threads = new ObserverThreads("test-")) {
+            BlockingQueue<Thread> used = new LinkedBlockingQueue<>();
+            threads.execute(() -> used.add(Thread.currentThread()));
+            Thread first = used.take();
+            Wait.until("the end of the idle thread", () -> !first.isAlive());
+            threads.execute(() -> used.add(Thread.currentThread()));
+            assertThat(used.take()).isNotSameAs(first);
+        }
+    }
+
+    private void aWriteBeyondThePipelineWaits() throws InterruptedException {
+        try (Tuning.Scope scope =
+                        production.with(SdkThreshold.PIPELINED_WRITES, 1).install();
+                Stages stages = new Stages("test", IllegalStateException::new)) {
+            BlockingQueue<Runnable> begun = new LinkedBlockingQueue<>();
+            Stages.Ahead<Integer> write = ended -> begun.add(() -> ended.accept(1, null));
+            List<CompletableFuture<Integer>> writes =
+                    List.of(stages.submitAhead(write, n -> n), stages.submitAhead(write, n -> n));
+            Wait.until(() -> coverage.wasCrossed(SdkThreshold.PIPELINED_WRITES));
+            assertThat(begun).hasSize(1);
+            begun.take().run();
+            begun.take().run();
+            assertThat(writes).map(CompletableFuture::join).containsOnly(1);
         }
     }
 
@@ -230,6 +263,27 @@ class SdkThresholdTest {
             Wait.until(() -> coverage.wasCrossed(LISTENER_WATCHDOG_IDLE_CHECKS));
         }
         interrupted.await();
+    }
+
+    private void aListenerThatIsNotSlowYetKeepsItsPlace() throws InterruptedException {
+        CountDownLatch released = new CountDownLatch(1);
+        try (Tuning.Scope scope =
+                        production.with(SLOW_LISTENER_NS, Wait.LIMIT.toNanos()).install();
+                ObserverThreads threads = new ObserverThreads("test-")) {
+            int sharedThreads = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+            CountDownLatch begun = new CountDownLatch(sharedThreads);
+            for (int i = 0; i < sharedThreads; i++) {
+                threads.execute(() -> {
+                    begun.countDown();
+                    Stages.awaitUninterruptibly(released);
+                });
+            }
+            begun.await();
+            CompletableFuture<Long> next = CompletableFuture.supplyAsync(released::getCount, threads);
+            Wait.until(() -> coverage.gaps(SLOW_LISTENER_NS), List::isEmpty);
+            released.countDown();
+            assertThat(next.join()).isZero();
+        }
     }
 
     private void closingEndsWorkThatDoesNotEndByItself() throws Exception {
