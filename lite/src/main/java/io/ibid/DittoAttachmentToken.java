@@ -4,6 +4,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.attachment.Token;
 import io.ibid.peer.sdk.PlainValues;
 import io.ibid.peer.sdk.TokenAccessor;
 import io.ibid.serialization.DittoCborSerializable;
@@ -45,18 +46,9 @@ public final class DittoAttachmentToken {
      */
     public static DittoAttachmentToken of(Map<String, ?> token) throws DittoException {
         try {
-            if (PlainValues.valueOf(token) instanceof Value.Struct fields
-                    && fields.get("id") instanceof Value.Text(String text)
-                    && fields.get("len") instanceof Value.Int(long length)
-                    && length >= 0) {
-                AttachmentId id = AttachmentId.parse(text);
-                Value metadata = fields.get("metadata");
-                if (id != null && metadata instanceof Value.Struct noted) {
-                    return of(id, length, noted);
-                }
-                if (id != null && (metadata instanceof Value.Missing || metadata instanceof Value.Null)) {
-                    return of(id, length, Value.Struct.EMPTY);
-                }
+            Token parsed = Token.parse(PlainValues.valueOf(token));
+            if (parsed != null) {
+                return of(parsed.id(), parsed.length(), parsed.metadata());
             }
         } catch (IbidException e) {
             throw invalid(token, e);

@@ -286,6 +286,22 @@ public final class Attachments implements SideChannel {
         collector.discardUnreferenced(null, done);
     }
 
+    /**
+     * Pins a content for a handle that the application has already, perhaps from an earlier process. Null if the content is gone.
+     *
+     * @param wasAdded whether the handle came from {@link #add}, so that the application may be about to write its token
+     */
+    public @Nullable Content reclaim(AttachmentId id, boolean wasAdded) {
+        Content content = collector.isLeaving(id, () -> {}) ? null : inventory.content(id);
+        if (content != null) {
+            pins.add(id);
+            if (wasAdded && !collector.isReferenced(id)) {
+                collector.onAdded(id);
+            }
+        }
+        return content;
+    }
+
     /** One more holder of a content that is pinned already. */
     public void pin(AttachmentId id) {
         pins.add(id);

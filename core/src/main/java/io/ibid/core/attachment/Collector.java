@@ -222,7 +222,7 @@ final class Collector {
         return discarded.contains(id) && !isReferenced(id);
     }
 
-    private boolean isReferenced(AttachmentId id) {
+    boolean isReferenced(AttachmentId id) {
         try (Published now = published.get()) {
             return now.isReferenced(id);
         }

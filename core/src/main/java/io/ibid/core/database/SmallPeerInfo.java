@@ -172,7 +172,7 @@ public final class SmallPeerInfo {
                         Value.of(Instant.ofEpochMilli(env.clock().wallMs()).toString()))
                 .put("sampled_at", sampledAt)
                 .put("user_id", Value.of(grant.userId()))
-                .put("ditto_sdk_language", Value.of("Java"))
+                .put("ditto_sdk_language", figures.getOrDefault("ditto_sdk_language", Value.of("Java")))
                 .put("ditto_sdk_platform", figures.getOrDefault("ditto_sdk_platform", Value.NULL))
                 .put("ditto_sdk_version", Value.of(self.release()))
                 .put("connections", transports(connections))

@@ -22,13 +22,18 @@ public final class LogCollection implements SystemCollection {
 
     @Override
     public List<Value.Struct> rows() {
-        List<Value.Struct> rows = new ArrayList<>();
         try {
-            for (String line : LogRouter.INSTANCE.latestLines()) {
-                rows.add(row(rows.size(), line));
-            }
+            return rowsOf(LogRouter.INSTANCE.latestLines());
         } catch (IOException e) {
             throw new IbidException(ErrorCode.QUERY_EXECUTION, "cannot read the log for system:logs: " + e, e);
+        }
+    }
+
+    /** The rows for these lines of JSON. */
+    public static List<Value.Struct> rowsOf(Iterable<String> lines) {
+        List<Value.Struct> rows = new ArrayList<>();
+        for (String line : lines) {
+            rows.add(row(rows.size(), line));
         }
         return rows;
     }

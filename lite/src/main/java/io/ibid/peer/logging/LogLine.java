@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
 /** One line of the log. */
-record LogLine(
+public record LogLine(
         OffsetDateTime time,
         Level level,
         String target,
@@ -37,7 +37,7 @@ record LogLine(
     }
 
     /** For programs: an object on one line, with the line's end. */
-    String json() {
+    public String json() {
         StringBuilder out = new StringBuilder(160);
         out.append("{\"time\":");
         Json.appendText(out, TIME.format(time));

@@ -8,7 +8,7 @@ import io.ibid.core.value.Value;
 import java.util.List;
 
 /** {@code system:collection_sizes}: how many documents each collection has now. It needs no scan. Any thread. */
-record CollectionSizes(Database database) implements SystemCollection {
+public record CollectionSizes(Database database) implements SystemCollection {
     @Override
     public String name() {
         return "collection_sizes";

@@ -6,28 +6,30 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.LanStatus;
-import io.ibid.peer.logging.LogCollection;
-import io.ibid.peer.runtime.sync.SyncControl;
+import io.ibid.peer.runtime.sync.SyncState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** The system collections about this process and the work of its database: gauges and counters as they are when they are read. */
-final class ProcessInfo {
+public final class ProcessInfo {
     private final long openedNs = System.nanoTime();
     private final Database database;
+    private final Machine machine;
     private final LongSupplier syncs;
     private final LongSupplier statementMemoryBytes;
-    private final SyncControl sync;
+    private final SyncState sync;
     private final boolean hasMetrics;
 
     /**
      * @param syncs how often the log was made durable
      * @param statementMemoryBytes what the running statements have taken
      */
-    ProcessInfo(Database database, LongSupplier syncs, LongSupplier statementMemoryBytes, SyncControl sync) {
+    public ProcessInfo(
+            Database database, Machine machine, LongSupplier syncs, LongSupplier statementMemoryBytes, SyncState sync) {
         this.database = database;
+        this.machine = machine;
         this.syncs = syncs;
         this.statementMemoryBytes = statementMemoryBytes;
         this.sync = sync;
@@ -35,9 +37,8 @@ final class ProcessInfo {
     }
 
     /** Lets statements read it. */
-    void register() {
+    public void register() {
         database.store().register(new ComputedCollection("vitals", this::vitals));
-        database.store().register(new LogCollection());
         database.store().register(new ComputedCollection("metrics", this::metrics));
         database.store().register(new ComputedCollection("transports_info", this::transports));
     }
@@ -58,18 +59,13 @@ final class ProcessInfo {
         return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - openedNs);
     }
 
-    private static long memoryBytes() {
-        Runtime runtime = Runtime.getRuntime();
-        return runtime.totalMemory() - runtime.freeMemory();
-    }
-
     private List<Value.Struct> vitals() {
         Requests requests = database.requests();
         return List.of(Value.Struct.builder()
                 .put("_id", Value.of("vitals"))
                 .put("uptime", Value.of(uptimeSeconds()))
-                .put("cores", Value.of(Runtime.getRuntime().availableProcessors()))
-                .put("memoryUsage", Value.of(memoryBytes()))
+                .put("cores", Value.of(machine.cores()))
+                .put("memoryUsage", Value.of(machine.memoryBytes()))
                 .put("requestsActive", Value.of(requests.active()))
                 .put("requestsCompleted", Value.of(requests.completed()))
                 .build());
@@ -86,7 +82,7 @@ final class ProcessInfo {
         List<Value.Struct> rows = new ArrayList<>();
         rows.add(metric("commits", "counter", publishedCommit()));
         rows.add(metric("log_syncs", "counter", syncs.getAsLong()));
-        rows.add(metric("memory_bytes", "gauge", memoryBytes()));
+        rows.add(metric("memory_bytes", "gauge", machine.memoryBytes()));
         rows.add(metric("requests_active", "gauge", requests.active()));
         rows.add(metric("requests_completed", "counter", requests.completed()));
         rows.add(metric("requests_failed", "counter", requests.failed()));

@@ -10,8 +10,6 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.value.Value;
 import io.ibid.peer.Release;
 import io.ibid.peer.runtime.sync.PresenceJson;
-import java.io.File;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,19 +24,19 @@ import org.slf4j.Logger;
  * {@code system:system_info}: one row per figure, as it was at the latest sample. A sample scans the database's files, so one is taken
  * when a reader reads the rows and the last one is older than {@code system_info_sample_interval_secs}. Any thread.
  */
-final class SystemInfo implements SystemCollection {
+public final class SystemInfo implements SystemCollection {
     private static final Logger LOG = Logs.of("io.ibid");
 
     private final Database database;
-    private final Path directory;
+    private final Machine machine;
     private final Supplier<List<String>> listening;
     private volatile @Nullable Sample latest;
     private volatile boolean hidesErrors;
 
     /** @param listening the open ports */
-    SystemInfo(Database database, Path directory, Supplier<List<String>> listening) {
+    public SystemInfo(Database database, Machine machine, Supplier<List<String>> listening) {
         this.database = database;
-        this.directory = directory;
+        this.machine = machine;
         this.listening = listening;
         Logs.tellErrorsTo(RecentErrors.INSTANCE);
     }
@@ -66,24 +64,19 @@ final class SystemInfo implements SystemCollection {
         hidesErrors = true;
     }
 
-    /** Android's {@code os.name} is Linux. */
-    private static String systemName() {
-        return Device.operatingSystem().equals("Android") ? "Android" : System.getProperty("os.name");
-    }
-
     private List<Value.Struct> sampled() {
         Rows rows = new Rows(Instant.now().toString());
         rows.add("core", "ditto_sdk_version", Value.of(Release.VERSION));
-        rows.add("core", "ditto_sdk_commit", Value.of(Release.commit()));
-        rows.add("core", "ditto_sdk_language", Value.of("Java"));
-        rows.add("core", "ditto_sdk_platform", Value.of(systemName() + " " + System.getProperty("os.arch")));
+        rows.add("core", "ditto_sdk_commit", Value.of(machine.commit()));
+        rows.add("core", "ditto_sdk_language", Value.of(machine.language()));
+        rows.add("core", "ditto_sdk_platform", Value.of(machine.platform()));
         for (Settings.Setting setting : database.parameters().notStandard()) {
             rows.add("core", "non_default_system_parameter[" + setting.name() + "]", setting.value());
         }
         rows.add("logs", "enabled", Value.TRUE);
         rows.add("logs", "minimum_level", Value.of(minimumLevel()));
         rows.add("logs", "recent_errors", hidesErrors ? Value.Array.EMPTY : RecentErrors.INSTANCE.latest());
-        files(rows);
+        machine.diskUsage().forEach((key, bytes) -> rows.add("store", key, Value.of(bytes)));
         try (Published snapshot = database.published()) {
             Source source = snapshot.source(database.settings().reading());
             for (String collection : snapshot.collections()) {
@@ -96,24 +89,6 @@ final class SystemInfo implements SystemCollection {
                 "user_collection_sync_scopes",
                 database.parameters().show("user_collection_sync_scopes").value());
         return rows.list;
-    }
-
-    private void files(Rows rows) {
-        rows.add("store", "fs_usage_total", Value.of(bytes(directory)));
-        rows.add("store", "fs_usage_store", Value.of(bytes(directory.resolve("ditto_store"))));
-        rows.add("store", "fs_usage_replication", Value.of(bytes(directory.resolve("ditto_replication"))));
-        rows.add("store", "fs_usage_attachment", Value.of(bytes(directory.resolve("ditto_attachments"))));
-        rows.add("store", "fs_usage_auth", Value.of(bytes(directory.resolve("ditto_auth"))));
-        File device = directory.toFile(); // Android refuses Files.getFileStore
-        long totalBytes = device.getTotalSpace();
-        if (totalBytes > 0) {
-            rows.add("store", "fs_device_available", Value.of(device.getUsableSpace()));
-            rows.add("store", "fs_device_total", Value.of(totalBytes));
-        }
-    }
-
-    private static long bytes(Path folder) {
-        return DiskUsage.of(folder).bytes();
     }
 
     private void replication(Rows rows, Source source) {

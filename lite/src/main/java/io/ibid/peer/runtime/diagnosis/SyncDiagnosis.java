@@ -15,7 +15,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.status.SyncFacts;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import io.ibid.peer.runtime.sync.SyncControl;
+import io.ibid.peer.runtime.sync.SyncState;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -27,10 +27,10 @@ import org.jspecify.annotations.Nullable;
 /** {@code system:sync_diagnosis}: one row for each reason why something does not sync, and none if all is well. Any thread but the loop's. */
 public final class SyncDiagnosis implements SystemCollection {
     private final Database database;
-    private final SyncControl sync;
+    private final SyncState sync;
     private final boolean isServer;
 
-    public SyncDiagnosis(Database database, SyncControl sync, boolean isServer) {
+    public SyncDiagnosis(Database database, SyncState sync, boolean isServer) {
         this.database = database;
         this.sync = sync;
         this.isServer = isServer;

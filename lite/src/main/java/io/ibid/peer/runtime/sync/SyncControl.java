@@ -57,7 +57,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Controls the sync of one open database: ports, addresses, logins and subscriptions. Any thread but the loop's. */
-public final class SyncControl {
+public final class SyncControl implements SyncState {
     /** The source of the candidates that an earlier run has met, and that may be long gone. */
     public static final String REMEMBERED_SOURCE = "remembered";
 
@@ -209,6 +209,7 @@ public final class SyncControl {
     }
 
     /** Whether this peer can authenticate to other peers now, by a shared key or a valid certificate. */
+    @Override
     public boolean hasCredential() {
         return transport.canAuthenticate();
     }
@@ -405,6 +406,7 @@ public final class SyncControl {
     }
 
     /** Any thread; does not block. */
+    @Override
     public LanStatus lanStatus() {
         return lan.status();
     }
@@ -429,6 +431,7 @@ public final class SyncControl {
     }
 
     /** One for each kind of radio. Any thread; does not block. */
+    @Override
     public List<RadioStatus> radioStatuses() {
         return radios.values().stream().map(RadioTransport::status).toList();
     }
@@ -522,6 +525,7 @@ public final class SyncControl {
     }
 
     /** The state of sync for a diagnosis; null unless sync is active. */
+    @Override
     public synchronized @Nullable SyncFacts facts() {
         AtomicReference<@Nullable SyncFacts> facts = new AtomicReference<>();
         if (phase == Phase.ACTIVE) {
@@ -531,6 +535,7 @@ public final class SyncControl {
     }
 
     /** The addresses of the open ports, with the ports that were chosen where 0 was asked for. */
+    @Override
     public synchronized List<String> listening() {
         return listeners.values().stream()
                 .map(listener -> listener.address().toString())
