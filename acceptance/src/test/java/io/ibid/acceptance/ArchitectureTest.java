@@ -40,6 +40,7 @@ class ArchitectureTest {
             Map.entry("lite", "core"),
             Map.entry("peer", "lite core"),
             Map.entry("bluez", "lite core"),
+            Map.entry("web", "lite core"),
             Map.entry("kotlin", "lite"),
             Map.entry("kotlin-sdk", "lite"),
             Map.entry("android", "kotlin-sdk lite core"),
