@@ -10,6 +10,7 @@ import io.ibid.bench.sdk.SdkBenchmarks;
 import io.ibid.bench.server.ServerBenchmarks;
 import io.ibid.bench.store.StoreBenchmarks;
 import io.ibid.bench.sync.SyncBenchmarks;
+import io.ibid.bench.web.WebBenchmark;
 import io.ibid.bench.wire.MeshBenchmarks;
 import io.ibid.bench.wire.WireBenchmarks;
 import java.io.IOException;
@@ -80,13 +81,14 @@ public final class Bench {
         rows.addAll(ColdBenchmarks.all());
         rows.addAll(ServerBenchmarks.all());
         rows.addAll(ClusterBenchmarks.all());
+        rows.add(new WebBenchmark());
         return List.copyOf(rows);
     }
 
     /** The rows that the names mean: a row itself, or all of a suite. */
     public static List<Benchmark> named(List<String> names) {
         if (names.isEmpty()) {
-            return all();
+            return all().stream().filter(Benchmark::runsByDefault).toList();
         }
         return all().stream()
                 .filter(row -> names.stream()
@@ -100,6 +102,9 @@ public final class Bench {
      * @param divisor of the large sizes, for tests
      */
     static List<Step> stepsOf(String page, int divisor) {
+        if (page.contains("| `web/")) {
+            return List.of(Step.unwarmed(new WebBenchmark(), Settings.ROUNDS_MIN));
+        }
         if (page.contains("| `radio/")) {
             return RadioBenchmarks.all(divisor).stream()
                     .map(row -> Step.unwarmed(row, Settings.ROUNDS_MIN))

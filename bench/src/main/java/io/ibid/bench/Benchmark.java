@@ -9,6 +9,11 @@ public interface Benchmark {
     /** {@code suite/row}. */
     String name();
 
+    /** False for a row that needs more than a JDK, and so runs only when it is named. */
+    default boolean runsByDefault() {
+        return true;
+    }
+
     /**
      * Measures.
      *

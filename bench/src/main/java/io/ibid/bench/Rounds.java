@@ -66,7 +66,7 @@ public final class Rounds {
     }
 
     /** Values that were measured elsewhere, equally many for each side. */
-    static Rounds of(Collection<List<Double>> valuesBySide) {
+    public static Rounds of(Collection<List<Double>> valuesBySide) {
         return new Rounds(valuesBySide.stream()
                 .map(values -> values.stream().mapToDouble(value -> value).toArray())
                 .toArray(double[][]::new));

@@ -12,13 +12,13 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** An Ibid server on a free loopback port, with its database on disk. */
-final class BenchServer implements AutoCloseable {
-    static final String HOST = "127.0.0.1";
-    static final String DATABASE = "bench";
+public final class BenchServer implements AutoCloseable {
+    public static final String HOST = "127.0.0.1";
+    public static final String DATABASE = "bench";
     static final String EXECUTE_PATH = "/api/v5/store/execute";
 
     /** Both the API key and the development token. */
-    static final String SECRET = "a-secret-of-the-benchmark";
+    public static final String SECRET = "a-secret-of-the-benchmark";
 
     private final OpenDatabase database;
     private final Server server;
@@ -39,15 +39,22 @@ final class BenchServer implements AutoCloseable {
         }
     }
 
+    /** Without TLS, and with sync started. */
+    public static BenchServer forBrowsers(Path folder) {
+        BenchServer started = new BenchServer(folder, new TlsChoice.LoopbackOnly());
+        started.database.sync().start(List.of(), List.of());
+        return started;
+    }
+
     OpenDatabase database() {
         return database;
     }
 
-    int port() {
+    public int port() {
         return server.port();
     }
 
-    void insertOrders(List<? extends Value> orders) {
+    public void insertOrders(List<? extends Value> orders) {
         Value.Struct arguments = Value.Struct.builder()
                 .put("orders", new Value.Array(List.<Value>copyOf(orders)))
                 .build();

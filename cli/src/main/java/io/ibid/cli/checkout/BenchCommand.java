@@ -26,7 +26,8 @@ public final class BenchCommand implements Callable<Integer> {
     @Parameters(
             arity = "0..*",
             paramLabel = "NAME",
-            description = "Benchmarks (store/open) or groups of them (store). Default: all.")
+            description =
+                    "Benchmarks (store/open) or groups of them (store). Default: all but web, which needs Node and Chromium.")
     private List<String> names = List.of();
 
     @Mixin

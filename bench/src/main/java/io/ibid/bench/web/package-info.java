@@ -1,0 +1,5 @@
+/** The npm package in Chromium, beside RxDB and PouchDB. {@link io.ibid.bench.web.WebBenchmark} runs the scripts in {@code web/bench}. */
+@NullMarked
+package io.ibid.bench.web;
+
+import org.jspecify.annotations.NullMarked;
