@@ -1,17 +1,79 @@
-import type { DittoConfig } from './config.ts';
-import type { Connection } from './connection.ts';
+import { Client } from './client/client.ts';
+import { checkedCopy, DittoConfig } from './config.ts';
+import { messageOf } from './errors.ts';
+import { loadEngine, platform, requireSupport } from './init.ts';
+import { Logger } from './logger.ts';
+import { VERSION } from './protocol.ts';
+import type { OpenOptions } from './worker/wasm.ts';
 
-/** An open database. */
+const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
+
+/** An open database. In a browser, all instances with the same directory share it, whichever tab they are in. */
 export class Ditto {
-  readonly config: Readonly<DittoConfig>;
-  readonly #connection: Connection;
+  static readonly VERSION: string = VERSION;
 
-  private constructor(config: Readonly<DittoConfig>, connection: Connection) {
-    this.config = config;
+  /** What a relative `persistenceDirectory` is resolved against: in Node, the working directory. */
+  static get DEFAULT_ROOT_DIRECTORY(): string {
+    return platform.resolve('.');
+  }
+
+  static isEnvironmentSupported(): boolean {
+    return platform.obstacle() === undefined;
+  }
+
+  /** Opens the database, and creates it if it does not exist. */
+  static async open(config: DittoConfig = DittoConfig.default): Promise<Ditto> {
+    const ditto = new Ditto(config);
+    await ditto.#connection.opened;
+    return ditto;
+  }
+
+  /** Returns at once, and opens the database in the background. Calls wait for that, and fail if it fails. */
+  static openSync(config: DittoConfig = DittoConfig.default): Ditto {
+    const ditto = new Ditto(config);
+    ditto.#connection.opened.catch((thrown) => Logger.error(`Opening the database failed: ${messageOf(thrown)}`));
+    return ditto;
+  }
+
+  /** A frozen copy of the configuration. */
+  readonly config: Readonly<DittoConfig>;
+  /** In a browser, the name of the database in the origin's storage. */
+  readonly absolutePersistenceDirectory: string;
+  readonly #connection: Client;
+  #closing: Promise<void> | undefined;
+
+  private constructor(config: DittoConfig) {
+    requireSupport();
+    this.config = checkedCopy(config);
+    const options = openOptions(this.config);
+    this.absolutePersistenceDirectory = options.directory;
+    const connection = new Client(platform, options, loadEngine());
     this.#connection = connection;
   }
 
-  close(): Promise<void> {
-    return this.#connection.close();
+  get isClosed(): boolean {
+    return this.#closing !== undefined;
   }
+
+  /** Waits for the calls in flight, and ends this instance's observers and subscriptions. Other tabs go on. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    await this.#connection.close();
+  }
+}
+
+function openOptions(config: DittoConfig): OpenOptions {
+  const databaseID = UUID.test(config.databaseID) ? config.databaseID.toLowerCase() : config.databaseID;
+  return {
+    databaseID,
+    connect: config.connect,
+    // The engine rejects an id with a slash, but only after the directory is created.
+    directory: platform.resolve(config.persistenceDirectory ?? `ditto-${encodeURIComponent(databaseID)}`),
+    systemParameters: config.systemParameters ?? {},
+    platform: platform.name,
+  };
 }

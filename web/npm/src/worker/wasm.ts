@@ -1,11 +1,89 @@
-/** What the engine is opened with. It gets these as a CBOR struct, without the absent fields. */
+import { load } from 'ibid-wasm-runtime';
+import { decode } from '../cbor.ts';
+import type { DittoConfigConnect, SystemParameters } from '../config.ts';
+import { DittoError, engineError, messageOf } from '../errors.ts';
+import type { Answer, Failure, Start } from '../protocol.ts';
+import { createLoop } from './loop.ts';
+
+/** What the engine is opened with. It gets these as a CBOR struct. */
 export interface OpenOptions {
   databaseID: string;
-  /** The server's URL, if there is a server. */
-  url?: string;
-  privateKey?: string;
+  connect: DittoConfigConnect;
   /** An absolute path in Node, and the name of the OPFS folder in a browser. */
   directory: string;
   encryptionKey?: Uint8Array;
+  systemParameters: SystemParameters;
   platform: 'browser' | 'node';
+}
+
+/** The exports of `io.ibid.web.js.Main`. */
+interface Exports {
+  open(host: object, options: Uint8Array): Uint8Array | null;
+  call(client: string, id: number, method: string, args: Uint8Array): void;
+  cancel(client: string, id: number): void;
+  disconnect(client: string): void;
+  close(done: () => void): void;
+}
+
+export interface Engine extends Pick<Exports, 'call' | 'cancel' | 'disconnect'> {
+  onAnswer?: (client: string, answer: Answer) => void;
+  close(): Promise<void>;
+}
+
+/** The parts of the engine's host that differ between a browser and Node. */
+export interface HostParts {
+  openDisk?(directory: string): Promise<{ files: object; crypto: object; close(): Promise<void> }>;
+}
+
+/** In the order of `Calls.Kind`. */
+const KINDS = ['reply', 'error', 'event'] as const;
+
+export async function openEngine(start: Start, parts: HostParts): Promise<Engine> {
+  const options = decode<OpenOptions>(start.options);
+  const [loaded, opened] = await Promise.allSettled([instantiate(start.wasm), parts.openDisk?.(options.directory)]);
+  const disk = unwrap(opened);
+  try {
+    const { open, close, call, cancel, disconnect } = unwrap(loaded);
+    const engine: Engine = {
+      call,
+      cancel,
+      disconnect,
+      close: () => new Promise<void>((resolve) => close(resolve)).finally(() => disk?.close()),
+    };
+    const host = {
+      loop: createLoop(),
+      files: disk?.files,
+      crypto: disk?.crypto,
+      post(client: string, id: number, kind: 0 | 1 | 2, body: Uint8Array) {
+        engine.onAnswer?.(client, { id, kind: KINDS[kind], body });
+      },
+    };
+    const failure = open(host, start.options);
+    if (failure) {
+      const { code, message } = decode<Failure>(failure);
+      throw engineError(code, message);
+    }
+    return engine;
+  } catch (thrown) {
+    await disk?.close();
+    throw thrown;
+  }
+}
+
+async function instantiate(wasm: Start['wasm']): Promise<Exports> {
+  try {
+    return (await load(wasm)).exports as Exports;
+  } catch (thrown) {
+    throw new DittoError(
+      'unsupported',
+      `Compiling ibid.wasm failed. The file must be of this version of the package, and a Content-Security-Policy must allow 'wasm-unsafe-eval' in script-src: ${messageOf(thrown)}`,
+    );
+  }
+}
+
+function unwrap<T>(result: PromiseSettledResult<T>): T {
+  if (result.status === 'rejected') {
+    throw result.reason;
+  }
+  return result.value;
 }

@@ -1,0 +1,58 @@
+// Builds the package in ../target/npm from src/ and the Wasm in ../target/wasm, packs it, and prints the path of the .tgz.
+import { execFileSync } from 'node:child_process';
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+
+process.chdir(fileURLToPath(new URL('.', import.meta.url)));
+const wasm = resolve('../target/wasm');
+const out = resolve('../target/npm');
+const { scripts, devDependencies, ...manifest } = JSON.parse(readFileSync('package.json', 'utf8'));
+
+/** Returns the files that went into the bundle. */
+async function bundle(entry, name, options) {
+  const { metafile } = await build({
+    entryPoints: [entry],
+    outfile: join(out, 'dist', name),
+    bundle: true,
+    format: 'esm',
+    target: 'es2022',
+    metafile: true,
+    define: { PACKAGE_VERSION: JSON.stringify(manifest.version) },
+    alias: { 'ibid-wasm-runtime': join(wasm, 'runtime.js') },
+    ...options,
+  });
+  return Object.keys(metafile.inputs);
+}
+
+function copyLicences(inputs) {
+  mkdirSync(join(out, 'licenses'));
+  const libraries = inputs.flatMap((input) => input.match(/node_modules\/((?:@[^/]+\/)?[^/]+)/)?.[1] ?? []);
+  for (const library of new Set(libraries)) {
+    const folder = join('node_modules', library);
+    const licence = readdirSync(folder).find((name) => /^licen[cs]e/i.test(name));
+    copyFileSync(join(folder, licence), join(out, 'licenses', `${library.replace('@', '').replace('/', '-')}.txt`));
+  }
+}
+
+if (!existsSync(join(wasm, 'ibid.wasm'))) {
+  throw new Error(`${wasm} has no ibid.wasm. Run ./ibid package --npm, which compiles it`);
+}
+rmSync(out, { recursive: true, force: true });
+const inputs = await Promise.all([
+  bundle('src/index.ts', 'index.js'),
+  // A classic script without imports starts from any URL, and bundlers copy it unchanged.
+  bundle('src/worker/browser.ts', 'ibid-worker.js', { format: 'iife', minify: true }),
+  bundle('src/worker/node.ts', 'ibid-node-worker.js', { platform: 'node' }),
+]);
+copyLicences(inputs.flat());
+copyFileSync(join(wasm, 'ibid.wasm'), join(out, 'dist/ibid.wasm'));
+copyFileSync('../../LICENSE', join(out, 'LICENSE'));
+writeFileSync(join(out, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
+execFileSync('node_modules/.bin/tsc', ['--noCheck'], { stdio: ['ignore', 2, 2] });
+const packed = execFileSync('npm', ['pack', '--loglevel=error', '--no-update-notifier', '--pack-destination=..'], {
+  cwd: out,
+  encoding: 'utf8',
+});
+console.log(resolve('../target', packed.trim()));

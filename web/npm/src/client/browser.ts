@@ -1,0 +1,130 @@
+import { names, type Start, type ToPage, type ToWorker } from '../protocol.ts';
+import { download, type Platform, type WorkerHandle } from './platform.ts';
+
+/** A module that declares one struct type, which is valid only with Wasm GC. */
+const GC_PROBE = Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, 1, 3, 1, 0x5f, 0);
+
+/** The URLs from which a worker may start, best first. */
+let scripts: string[] = [];
+
+/** Before version 8, Vite's development server moves a package's code to its cache, and leaves the other files behind. */
+function outsideViteCache(url: URL): URL {
+  return new URL(url.href.replace('/node_modules/.vite/deps/', '/node_modules/@ibid/sdk/dist/'));
+}
+
+class BrowserWorker implements WorkerHandle {
+  readonly #start: Start;
+  readonly #receive: (message: ToPage) => void;
+  readonly #terminated = new AbortController();
+  readonly #pings: BroadcastChannel;
+  #worker: Worker | undefined;
+
+  constructor(start: Start, receive: (message: ToPage) => void) {
+    this.#start = start;
+    this.#receive = receive;
+    this.#load(scripts);
+    // These answers let other tabs tell a busy worker from a stopped process.
+    this.#pings = new BroadcastChannel(names.pageChannel(start.worker));
+    this.#pings.onmessage = () => this.#pings.postMessage('pong');
+  }
+
+  post(message: ToWorker): void {
+    this.#worker?.postMessage(message);
+  }
+
+  async terminate(): Promise<void> {
+    this.#terminated.abort();
+    this.#pings.close();
+    this.#worker?.terminate();
+  }
+
+  #load([script, ...others]: string[]): void {
+    if (!script) {
+      const message = `The worker of the database did not start from ${scripts.join(' or ')}. A Content-Security-Policy must allow that in worker-src`;
+      this.#receive({ type: 'rejected', failure: { code: 'unsupported', message } });
+      return;
+    }
+    const { signal } = this.#terminated;
+    const worker = new Worker(script, { name: 'ibid' });
+    let hasStarted = false;
+    const onMessage = ({ data }: MessageEvent<ToPage>) => {
+      hasStarted = true;
+      if (data.type === 'started' && data.hasLocks) {
+        this.#reportExit();
+      }
+      this.#receive(data);
+    };
+    const onError = (event: ErrorEvent) => {
+      event.preventDefault();
+      if (hasStarted) {
+        this.#reportCrash(event.message);
+      } else {
+        worker.terminate();
+        this.#load(others);
+      }
+    };
+    worker.addEventListener('message', onMessage, { signal });
+    worker.addEventListener('error', onError, { signal });
+    worker.postMessage(this.#start);
+    this.#worker = worker;
+  }
+
+  /** A worker has no event for its end, but its lock becomes free. */
+  #reportExit(): void {
+    const options = { mode: 'shared', signal: this.#terminated.signal } as const;
+    navigator.locks
+      .request(names.workerLock(this.#start.worker), options, () => this.#reportCrash('its worker has ended'))
+      .catch(() => {
+        // The worker was terminated on purpose.
+      });
+  }
+
+  #reportCrash(message: string): void {
+    this.#receive({ type: 'crashed', worker: this.#start.worker, message });
+  }
+}
+
+export const browser: Platform = {
+  name: 'browser',
+
+  obstacle() {
+    if (typeof WebAssembly === 'undefined' || !WebAssembly.validate(GC_PROBE)) {
+      return '@ibid/sdk needs WebAssembly with garbage collection, which this browser lacks or has turned off. Update the browser';
+    }
+    if (typeof Worker === 'undefined') {
+      return '@ibid/sdk needs to start a worker, which it cannot do here. Open the database in a page or a dedicated worker';
+    }
+    return undefined;
+  },
+
+  resolve(directory) {
+    const parts: string[] = [];
+    for (const part of directory.split('/')) {
+      if (part === '..') {
+        parts.pop();
+      } else if (part !== '' && part !== '.') {
+        parts.push(part);
+      }
+    }
+    return parts.join('/') || '/';
+  },
+
+  // Bundlers recognise `new URL(literal, import.meta.url)`, and copy the file.
+  readWasm: (location) => download(location ?? outsideViteCache(new URL('./ibid.wasm', import.meta.url))),
+
+  /** A copy of the script serves when the package is on another origin, and when a worker restarts offline. */
+  async prepare() {
+    const url = outsideViteCache(new URL('./ibid-worker.js', import.meta.url));
+    const copy = URL.createObjectURL(new Blob([await download(url)], { type: 'text/javascript' }));
+    scripts = url.origin === globalThis.origin ? [url.href, copy] : [copy];
+  },
+
+  startWorker: (start, receive) => new BrowserWorker(start, receive),
+
+  observeLifecycle(suspend, resume, signal) {
+    globalThis.addEventListener('pagehide', suspend, { signal });
+    globalThis.addEventListener('pageshow', resume, { signal });
+    globalThis.document?.addEventListener('freeze', suspend, { signal });
+    globalThis.document?.addEventListener('resume', resume, { signal });
+  },
+};

@@ -1,0 +1,249 @@
+import { encode } from '../cbor.ts';
+import type { Connection, Watch } from '../connection.ts';
+import { asDittoError, DittoError, engineError } from '../errors.ts';
+import { Logger } from '../logger.ts';
+import { randomId, type Start, type ToPage } from '../protocol.ts';
+import type { OpenOptions } from '../worker/wasm.ts';
+import { PendingCalls } from './calls.ts';
+import type { Platform, WorkerHandle } from './platform.ts';
+
+const MIN_BACKOFF_MS = 50;
+const MAX_BACKOFF_MS = 10_000;
+const BACKOFF_RESET_MS = 60_000;
+const UNKNOWN_OUTCOME = 'A write that was in flight is applied once or not at all';
+
+/** The instances that are closing, by directory. A new instance waits for them. */
+const closing = new Map<string, Promise<unknown>>();
+
+type Phase =
+  /** Waits for the engine to load, for the previous worker to end, or for the backoff. */
+  | { name: 'starting' }
+  | { name: 'running'; id: string; worker: WorkerHandle }
+  | { name: 'suspended' }
+  | { name: 'closing'; id: string; worker: WorkerHandle }
+  | { name: 'ended' };
+
+/** The connection of one `Ditto`. It supervises a worker: it replaces one that crashed, and has none while the page is frozen. */
+export class Client implements Connection {
+  readonly #id = randomId();
+  readonly #platform: Platform;
+  readonly #directory: string;
+  readonly #options: Uint8Array;
+  readonly #wasm: Promise<Start['wasm']>;
+  readonly #calls = new PendingCalls(() => this.#onCallsChanged());
+  readonly #lifecycle = new AbortController();
+  readonly #opened = Promise.withResolvers<void>();
+  readonly #ended = Promise.withResolvers<void>();
+  #phase: Phase = { name: 'starting' };
+  #hasOpened = false;
+  #isClosed = false;
+  /** Why requests fail at once for now. */
+  #outage: DittoError | undefined;
+  #backoff = { delayMs: 0, at: 0 };
+
+  constructor(platform: Platform, options: OpenOptions, wasm: Promise<Start['wasm']>) {
+    this.#platform = platform;
+    this.#directory = options.directory;
+    this.#options = encode(options);
+    this.#wasm = wasm;
+    platform.observeLifecycle?.(
+      () => this.#suspend(),
+      () => this.#resume(),
+      this.#lifecycle.signal,
+    );
+    this.#startAfter(closing.get(this.#directory));
+  }
+
+  /** Settles when the database has opened, or has failed to. */
+  get opened(): Promise<void> {
+    return this.#opened.promise;
+  }
+
+  request<T>(method: string, args: object = {}): Promise<T> {
+    return new Promise((resolve, reject) => {
+      this.#requireOpen();
+      if (this.#outage) {
+        throw this.#outage;
+      }
+      this.#calls.add('request', method, args, resolve, reject);
+    });
+  }
+
+  watch<T>(method: string, args: object, onEvent: (event: T) => void, onError: (error: DittoError) => void): Watch {
+    this.#requireOpen();
+    const id = this.#calls.add('watch', method, args, onEvent, onError);
+    return { id, cancel: () => this.#calls.cancel(id) };
+  }
+
+  close(): Promise<void> {
+    if (!this.#isClosed) {
+      this.#isClosed = true;
+      const all = Promise.allSettled([closing.get(this.#directory), this.#ended.promise]);
+      closing.set(this.#directory, all);
+      all.then(() => closing.get(this.#directory) === all && closing.delete(this.#directory));
+      this.#calls.cancelWatches();
+      this.#onCallsChanged();
+    }
+    return this.#ended.promise;
+  }
+
+  #requireOpen(): void {
+    if (this.#isClosed) {
+      throw new DittoError('store/closed', `The database in ${this.#directory} is closed`);
+    }
+    if (this.#phase.name === 'ended') {
+      throw this.#outage;
+    }
+  }
+
+  #onCallsChanged(): void {
+    const phase = this.#phase;
+    const mayClose = this.#isClosed && !this.#calls.hasRequests;
+    if (phase.name === 'running') {
+      phase.worker.keepAlive?.(true);
+      if (mayClose) {
+        this.#phase = { ...phase, name: 'closing' };
+        // The commands that are still being batched go first.
+        queueMicrotask(() => phase.worker.post({ type: 'close' }));
+      }
+    } else if (mayClose && phase.name !== 'closing') {
+      this.#end();
+    }
+  }
+
+  async #startAfter(condition: Promise<unknown> | undefined): Promise<void> {
+    const starting: Phase = { name: 'starting' };
+    this.#phase = starting;
+    try {
+      const [wasm] = await Promise.all([this.#wasm, condition]);
+      if (this.#phase !== starting) {
+        return;
+      }
+      const id = randomId();
+      const start = { client: this.#id, worker: id, options: this.#options, wasm };
+      const worker = this.#platform.startWorker(start, (message) => {
+        if ('id' in this.#phase && this.#phase.id === id) {
+          this.#receive(message, id, worker);
+        }
+      });
+      this.#phase = { name: 'running', id, worker };
+    } catch (thrown) {
+      this.#onRejected(asDittoError(thrown, 'unsupported'));
+    }
+  }
+
+  #receive(message: ToPage, id: string, worker: WorkerHandle): void {
+    switch (message.type) {
+      case 'attached':
+        this.#hasOpened = true;
+        this.#outage = undefined;
+        this.#calls.attach(message.session, (commands) => worker.post(commands));
+        this.#opened.resolve();
+        break;
+      case 'answers':
+        for (const answer of message.answers) {
+          this.#calls.receive(answer);
+        }
+        break;
+      case 'rejected':
+        this.#onRejected(engineError(message.failure.code, message.failure.message));
+        break;
+      case 'crashed':
+        this.#onCrash(message.message, message.worker === id);
+        break;
+      case 'leader':
+        this.#onLeaderState(message.state);
+        break;
+      case 'closed':
+        this.#end(message.failure && engineError(message.failure.code, message.failure.message));
+        break;
+    }
+  }
+
+  /** A first attempt to open is final. An instance that has been open keeps trying, since the cause may pass. */
+  #onRejected(error: DittoError): void {
+    this.#beginOutage(error);
+    this.#restart();
+  }
+
+  #onCrash(cause: string, isOwnWorker: boolean): void {
+    const message = `The engine of ${this.#directory} has crashed: ${cause}`;
+    if (isOwnWorker && !this.#hasOpened) {
+      this.#beginOutage(new DittoError('internal', message));
+      return;
+    }
+    Logger.error(message);
+    this.#calls.countCrash(new DittoError('internal', `${message}. ${UNKNOWN_OUTCOME}`));
+    if (isOwnWorker) {
+      this.#restart();
+    }
+  }
+
+  #onLeaderState(state: 'responsive' | 'busy' | 'stopped'): void {
+    const leader = `The tab that runs the database in ${this.#directory}`;
+    if (state === 'stopped') {
+      const message = `${leader} has stopped, and still holds its files. Show or close that tab. ${UNKNOWN_OUTCOME}`;
+      this.#beginOutage(new DittoError('store/persistence-directory-locked', message));
+      return;
+    }
+    this.#outage = undefined;
+    if (state === 'busy') {
+      Logger.warning(
+        `${leader} is busy with a long statement, or its worker is paused in a debugger. Calls wait for it`,
+      );
+    }
+  }
+
+  #beginOutage(error: DittoError): void {
+    if (!this.#hasOpened) {
+      this.#opened.reject(error);
+      this.#end();
+    } else if (error.message !== this.#outage?.message) {
+      Logger.error(error.message);
+    }
+    this.#outage = error;
+    this.#calls.failRequests(error);
+  }
+
+  #restart(): void {
+    if (this.#phase.name === 'closing' || this.#phase.name === 'ended') {
+      this.#end();
+      return;
+    }
+    const at = performance.now();
+    const previousMs = at - this.#backoff.at < BACKOFF_RESET_MS ? this.#backoff.delayMs : 0;
+    const delayMs = Math.min(MAX_BACKOFF_MS, Math.max(MIN_BACKOFF_MS, 2 * previousMs));
+    this.#backoff = { delayMs, at };
+    this.#startAfter(this.#terminate().then(() => new Promise((resolve) => setTimeout(resolve, delayMs))));
+  }
+
+  /** A worker freezes with its page, and would keep its locks and files from the other tabs. */
+  #suspend(): void {
+    if (this.#phase.name === 'closing') {
+      this.#end();
+    } else {
+      this.#terminate();
+      this.#phase = { name: 'suspended' };
+    }
+  }
+
+  #resume(): void {
+    if (this.#phase.name === 'suspended') {
+      this.#startAfter(undefined);
+    }
+  }
+
+  #end(error?: DittoError): void {
+    if (this.#phase.name !== 'ended') {
+      this.#lifecycle.abort();
+      this.#terminate().then(() => (error ? this.#ended.reject(error) : this.#ended.resolve()));
+      this.#phase = { name: 'ended' };
+    }
+  }
+
+  async #terminate(): Promise<void> {
+    if ('worker' in this.#phase) {
+      await this.#phase.worker.terminate();
+    }
+  }
+}

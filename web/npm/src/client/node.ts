@@ -1,0 +1,48 @@
+import { messageOf } from '../errors.ts';
+import { download, type Platform } from './platform.ts';
+
+/** The name is a variable, so that a bundler for browsers does not copy the file. */
+function packaged(name: string): string {
+  const { fileURLToPath } = process.getBuiltinModule('node:url');
+  return process.getBuiltinModule('node:path').join(fileURLToPath(import.meta.url), '..', name);
+}
+
+/** Node's modules are looked up and not imported, so that one bundle serves browsers too. */
+export const node: Platform = {
+  name: 'node',
+
+  obstacle() {
+    const isRecent = Number.parseInt(process.versions.node, 10) >= 22 && 'getBuiltinModule' in process;
+    return isRecent ? undefined : `@ibid/sdk needs Node 22.12 or newer, and this is ${process.versions.node}`;
+  },
+
+  resolve: (directory) => process.getBuiltinModule('node:path').resolve(directory),
+
+  readWasm(location = packaged('ibid.wasm')) {
+    const name = String(location);
+    if (/^https?:/.test(name) || (typeof location === 'object' && 'url' in location)) {
+      return download(location);
+    }
+    const path = name.startsWith('file:') ? process.getBuiltinModule('node:url').fileURLToPath(name) : name;
+    return process.getBuiltinModule('node:fs/promises').readFile(path);
+  },
+
+  startWorker(start, receive) {
+    const threads = process.getBuiltinModule('node:worker_threads');
+    // The application's flags, such as --input-type and --import, are not meant for the worker.
+    const worker = new threads.Worker(packaged('ibid-node-worker.js'), { workerData: start, execArgv: [] });
+    let cause = 'its thread has exited';
+    worker.on('message', receive);
+    worker.on('error', (error) => {
+      cause = messageOf(error);
+    });
+    worker.on('exit', () => receive({ type: 'crashed', worker: start.worker, message: cause }));
+    return {
+      post: (message) => worker.postMessage(message),
+      keepAlive: (isNeeded) => (isNeeded ? worker.ref() : worker.unref()),
+      async terminate() {
+        await worker.terminate();
+      },
+    };
+  },
+};

@@ -1,0 +1,40 @@
+import type { Start, ToPage, ToWorker } from '../protocol.ts';
+
+export interface WorkerHandle {
+  post(message: ToWorker): void;
+  /** Whether the worker keeps Node's process from exiting. */
+  keepAlive?(isNeeded: boolean): void;
+  terminate(): Promise<void>;
+}
+
+/** What differs between a browser and Node on the side of the application. */
+export interface Platform {
+  readonly name: 'browser' | 'node';
+  /** Why the engine cannot run here, if it cannot. */
+  obstacle(): string | undefined;
+  /** The one name of a directory, however the application spells it. */
+  resolve(directory: string): string;
+  /** Reads the Wasm from a location, or else from the package. */
+  readWasm(location?: string | URL | Request): Promise<Uint8Array<ArrayBuffer>>;
+  /** Loads what else `startWorker` needs. */
+  prepare?(): Promise<void>;
+  /** The death of the worker arrives as the message `crashed`. */
+  startWorker(start: Start, receive: (message: ToPage) => void): WorkerHandle;
+  /** Reports when the browser stops running the page and when it goes on, until the signal aborts. */
+  observeLifecycle?(suspend: () => void, resume: () => void, signal: AbortSignal): void;
+}
+
+export async function bodyOf(response: Response): Promise<Uint8Array<ArrayBuffer>> {
+  if (!response.ok) {
+    throw new Error(`${response.url} has the HTTP status ${response.status}`);
+  }
+  return new Uint8Array(await response.arrayBuffer());
+}
+
+export async function download(location: string | URL | Request): Promise<Uint8Array<ArrayBuffer>> {
+  const response = await fetch(location).catch((cause) => {
+    const url = location instanceof Request ? location.url : location;
+    throw new Error(`${url} is unreachable, or CORS or a Content-Security-Policy forbids fetching it`, { cause });
+  });
+  return bodyOf(response);
+}

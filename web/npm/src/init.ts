@@ -1,0 +1,78 @@
+import { browser } from './client/browser.ts';
+import { node } from './client/node.ts';
+import { bodyOf, type Platform } from './client/platform.ts';
+import { DittoError, messageOf } from './errors.ts';
+import { hex, type Start } from './protocol.ts';
+
+/** The file `ibid.wasm`, or its location. */
+export type WebAssemblyModule = string | URL | Request | Response | ArrayBuffer | ArrayBufferView | object | null;
+
+export interface InitOptions {
+  /** By default, the file is loaded from beside the package's script. */
+  webAssemblyModule?: WebAssemblyModule;
+}
+
+const WASM_MAGIC = '0061736d';
+
+// A window of Electron has Node's `process`, but no worker threads.
+const isNode = Boolean(globalThis.process?.versions?.node) && Reflect.get(process, 'type') !== 'renderer';
+
+/** @internal */
+export const platform: Platform = isNode ? node : browser;
+
+let loading: Promise<Start['wasm']> | undefined;
+
+/** Loads the engine. `Ditto.open` does that too, so call this only to load early or from another place. Only the first successful call has an effect. */
+export async function init(options: InitOptions = {}): Promise<void> {
+  await loadEngine(options.webAssemblyModule);
+}
+
+/** @internal */
+export function requireSupport(): void {
+  const obstacle = platform.obstacle();
+  if (obstacle) {
+    throw new DittoError('unsupported', obstacle);
+  }
+}
+
+/** @internal */
+export function loadEngine(source?: WebAssemblyModule): Promise<Start['wasm']> {
+  requireSupport();
+  loading ??= Promise.all([wasmOf(source), platform.prepare?.()]).then(
+    ([wasm]) => wasm,
+    (cause) => {
+      loading = undefined;
+      throw new DittoError('io/operation-failed', `Loading the engine failed: ${messageOf(cause)}`, { cause });
+    },
+  );
+  return loading;
+}
+
+async function wasmOf(source?: WebAssemblyModule): Promise<Start['wasm']> {
+  if (source instanceof WebAssembly.Module) {
+    return source;
+  }
+  const bytes = await bytesOf(source);
+  if (hex(bytes.subarray(0, 4)) !== WASM_MAGIC) {
+    throw new Error(
+      `${typeof source === 'string' ? source : 'ibid.wasm'} is not WebAssembly, but perhaps the server's page for a missing file. Serve the package's dist/ibid.wasm, and pass its URL to init({ webAssemblyModule })`,
+    );
+  }
+  return bytes;
+}
+
+async function bytesOf(source?: WebAssemblyModule): Promise<Uint8Array<ArrayBuffer>> {
+  if (source == null || typeof source === 'string' || source instanceof URL || source instanceof Request) {
+    return platform.readWasm(source ?? undefined);
+  }
+  if (source instanceof Response) {
+    return bodyOf(source);
+  }
+  if (ArrayBuffer.isView(source)) {
+    return new Uint8Array(source.buffer, source.byteOffset, source.byteLength).slice();
+  }
+  if (source instanceof ArrayBuffer) {
+    return new Uint8Array(source).slice();
+  }
+  throw new Error('webAssemblyModule must be a URL, a Request, a Response, bytes or a WebAssembly.Module');
+}

@@ -1,0 +1,94 @@
+/**
+ * The messages between a page and its worker. A page always talks to its own worker, which either leads and runs the
+ * engine, or relays to the worker that does.
+ */
+
+/** The version of the package. The build defines it. */
+declare const PACKAGE_VERSION: string;
+export const VERSION: string = PACKAGE_VERSION;
+
+/** A page acknowledges answers whenever it has received this many bytes. */
+export const ACK_BYTES = 1 << 20;
+
+export interface Failure {
+  code: string;
+  message: string;
+}
+
+/** The first message to a worker. */
+export interface Start {
+  client: string;
+  /** A client starts a new worker, with a new id, after a crash or a freeze. */
+  worker: string;
+  /** `OpenOptions` as CBOR. */
+  options: Uint8Array;
+  wasm: Uint8Array<ArrayBuffer> | WebAssembly.Module;
+}
+
+export type Command =
+  | { type: 'call'; id: number; method: string; args: Uint8Array }
+  | { type: 'cancel'; id: number }
+  | { type: 'ack'; bytes: number };
+
+export interface Commands {
+  type: 'commands';
+  /** The leader ignores the commands of an earlier session, which could otherwise overtake those that are sent again. */
+  session: string;
+  commands: Command[];
+}
+
+export type ToWorker = Commands | { type: 'close' };
+
+export interface Answer {
+  id: number;
+  kind: 'reply' | 'event' | 'error';
+  body: Uint8Array;
+}
+
+export type ToPage =
+  /** The worker runs. If the page has Web Locks, the worker holds that of its id. */
+  | { type: 'started'; hasLocks: boolean }
+  /** A session begins, in which the engine knows none of the client's calls. */
+  | { type: 'attached'; session: string }
+  | { type: 'answers'; answers: Answer[] }
+  /** The database did not open, or its leader has another configuration. */
+  | { type: 'rejected'; failure: Failure }
+  | { type: 'crashed'; worker: string; message: string }
+  /** A `busy` leader's page responds while its worker does not. In a `stopped` one neither does. */
+  | { type: 'leader'; state: 'responsive' | 'busy' | 'stopped' }
+  | { type: 'closed'; failure?: Failure };
+
+/** Names of Web Locks and broadcast channels. Every version must use the same, so that versions notice each other. */
+export const names = {
+  leaderLock: (directory: string) => `ibid/leader/${directory}`,
+  /** The leader's worker id follows this prefix. */
+  termLockPrefix: (directory: string) => `ibid/term/${encodeURIComponent(directory)}/`,
+  workerLock: (worker: string) => `ibid/worker/${worker}`,
+  joinChannel: (leader: string) => `ibid/join/${leader}`,
+  relayChannel: (leader: string, follower: string) => `ibid/relay/${leader}/${follower}`,
+  pageChannel: (worker: string) => `ibid/page/${worker}`,
+};
+
+/** What an answer counts for in acknowledgements, with an estimate of its envelope. */
+export function sizeOf(answer: Answer): number {
+  return answer.body.length + 64;
+}
+
+export function hex(bytes: Uint8Array): string {
+  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, '0')).join('');
+}
+
+/** Unlike `crypto.randomUUID`, this exists in insecure contexts too. */
+export function randomId(): string {
+  return hex(crypto.getRandomValues(new Uint8Array(12)));
+}
+
+/** Returns a function that collects items, and passes them on together in a microtask. */
+export function batching<T>(flush: (items: T[]) => void): (item: T) => void {
+  const items: T[] = [];
+  return (item) => {
+    if (items.push(item) === 1) {
+      queueMicrotask(() => flush(items.splice(0)));
+    }
+  };
+}

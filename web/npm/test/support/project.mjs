@@ -1,0 +1,73 @@
+// A user's project with the packed package, and a web server for it.
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { delimiter, extname, join } from 'node:path';
+
+const TYPES = {
+  '.css': 'text/css',
+  '.html': 'text/html; charset=utf-8',
+  '.js': 'text/javascript',
+  '.mjs': 'text/javascript',
+  '.svg': 'image/svg+xml',
+  '.wasm': 'application/wasm',
+};
+
+export const sources = join(import.meta.dirname, '../..');
+const { version } = JSON.parse(readFileSync(join(sources, 'package.json'), 'utf8'));
+export const tarball = join(sources, `../target/ibid-sdk-${version}.tgz`);
+
+const scratch = mkdtempSync(join(tmpdir(), 'ibid-web-'));
+process.on('exit', () => rmSync(scratch, { recursive: true, force: true, maxRetries: 10 }));
+let installed;
+
+/** A new folder that is deleted when the process exits. */
+export function temporaryFolder() {
+  return mkdtempSync(join(scratch, 't'));
+}
+
+/** The folder of a new project in which npm has installed the package. The tests of one file share it. */
+export function project() {
+  if (!installed) {
+    const cwd = temporaryFolder();
+    cpSync(join(import.meta.dirname, 'project'), cwd, { recursive: true });
+    const quiet = [
+      '--offline',
+      '--no-audit',
+      '--no-update-notifier',
+      '--legacy-peer-deps',
+      `--cache=${temporaryFolder()}`,
+    ];
+    execFileSync('npm', ['install', ...quiet, tarball], { cwd });
+    installed = cwd;
+  }
+  return installed;
+}
+
+/** Serves the folder `root` until the test `t` ends, and returns the origin. `headers` may be a function of the path. */
+export async function serve(t, { root = project(), headers = {} } = {}) {
+  const server = createServer(async (request, response) => {
+    const path = new URL(request.url, 'http://localhost').pathname.replace(/\/$/, '/index.html');
+    const body = await readFile(join(root, path)).catch(() => undefined);
+    response.writeHead(body || path === '/favicon.ico' ? 200 : 404, {
+      'content-type': TYPES[extname(path)] ?? 'application/octet-stream',
+      ...(typeof headers === 'function' ? headers(path) : headers),
+    });
+    response.end(body);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+export function findProgram(...names) {
+  const folders = process.env.PATH.split(delimiter);
+  const found = names.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
+  if (!found) {
+    throw new Error(`${names[0]} is not on the PATH`);
+  }
+  return found;
+}
