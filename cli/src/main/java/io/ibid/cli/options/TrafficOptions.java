@@ -29,8 +29,9 @@ public final class TrafficOptions {
     @Option(
             names = "--cors-origin",
             paramLabel = "ORIGIN",
-            description = "An origin whose web pages may call the API, such as https://app.example.com, or none."
-                    + " Repeatable. Default: * (all).")
+            description =
+                    "An origin whose web pages may call the API and sync, such as https://app.example.com, or none."
+                            + " Repeatable. Default: * (all).")
     private List<String> origins = List.of();
 
     @Option(

@@ -1,10 +1,12 @@
 package io.ibid.server.filter;
 
 import io.helidon.http.HeaderNames;
+import io.helidon.http.Headers;
 import io.helidon.http.Method;
 import io.helidon.http.Status;
 import io.helidon.webserver.http.ServerResponse;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.Refusal;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Filter;
 import java.util.Collection;
@@ -14,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Lets web pages of other origins call the API, and answers their preflight requests. Allowing every origin is safe because a browser
+ * Lets web pages of other origins call the API and sync, and answers their preflight requests. Allowing every origin is safe because a browser
  * never adds a credential by itself: the server reads no cookies.
  */
 public final class Cors implements Filter {
@@ -49,7 +51,7 @@ public final class Cors implements Filter {
         }
         ServerResponse response = exchange.response();
         response.headers().add(HeaderNames.VARY, "Origin");
-        boolean isAllowed = origins.contains(ANY) || origins.contains(origin.toLowerCase(Locale.ROOT));
+        boolean isAllowed = allows(origin);
         if (isAllowed) {
             response.header(HeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, origins.contains(ANY) ? ANY : origin);
             response.header(HeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, EXPOSED);
@@ -61,12 +63,46 @@ public final class Cors implements Filter {
         } else if (isAllowed) {
             allowPreflight(exchange, response);
         } else {
-            throw new Failure(
-                            403,
-                            "http/origin-not-allowed",
-                            "pages of " + origin + " may not call this server; allow them with --cors-origin")
-                    .refusal();
+            throw notAllowed(origin);
         }
+    }
+
+    /**
+     * Browsers apply no CORS to WebSockets, so the server decides. Clients that name no origin, and this server's own pages, always pass.
+     *
+     * @throws Refusal for a page of another origin that is not allowed
+     */
+    void checkUpgrade(Headers request) {
+        String origin = request.first(HeaderNames.ORIGIN).orElse(null);
+        if (origin != null
+                && !allows(origin)
+                && !isOfHost(origin, request.first(HeaderNames.HOST).orElse(""))) {
+            throw notAllowed(origin);
+        }
+    }
+
+    private boolean allows(String origin) {
+        return origins.contains(ANY) || origins.contains(origin.toLowerCase(Locale.ROOT));
+    }
+
+    /** The scheme is not compared, because a proxy may have ended TLS. Either header may name the default port. */
+    private static boolean isOfHost(String origin, String host) {
+        if (!isOrigin(origin)) {
+            return false;
+        }
+        String authority = origin.substring(origin.indexOf("://") + "://".length());
+        String defaultPort = origin.toLowerCase(Locale.ROOT).startsWith("https:") ? ":443" : ":80";
+        return host.equalsIgnoreCase(authority)
+                || host.equalsIgnoreCase(authority + defaultPort)
+                || authority.equalsIgnoreCase(host + defaultPort);
+    }
+
+    private static Refusal notAllowed(String origin) {
+        return new Failure(
+                        403,
+                        "http/origin-not-allowed",
+                        "pages of " + origin + " may not call this server; allow them with --cors-origin")
+                .refusal();
     }
 
     private static boolean isPreflight(Exchange exchange) {

@@ -37,14 +37,18 @@ public record TrafficPolicy(
         if (!proxies.isEmpty()) {
             before.add(forwarded);
         }
-        before.add(new Cors(origins));
-        UpgradeGuard upgrades = UpgradeGuard.NONE;
+        Cors cors = new Cors(origins);
+        before.add(cors);
+        UpgradeGuard upgrades = (connected, headers) -> cors.checkUpgrade(headers);
         List<Filter> onForwarded = new ArrayList<>();
         if (perAddress != null) {
             RateLimit limit = new RateLimit(perAddress);
             before.add(limit);
             onForwarded.add(limit);
-            upgrades = (connected, headers) -> limit.count(forwarded.client(connected, headers));
+            upgrades = (connected, headers) -> {
+                cors.checkUpgrade(headers);
+                limit.count(forwarded.client(connected, headers));
+            };
         }
         return new Guards(before, onForwarded, upgrades);
     }

@@ -7,6 +7,7 @@ import io.helidon.webserver.ConnectionContext;
 import io.helidon.webserver.http1.Http1ConnectionListener;
 import io.ibid.server.tls.HandshakeQueue;
 import java.net.InetSocketAddress;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,10 @@ record GuardedUpgrades(
     public void headers(ConnectionContext connection, Headers headers) {
         readTimeout.headers(connection, headers);
         connections.onRequest(connection.remotePeer().address());
-        if (headers.value(HeaderNames.UPGRADE).orElse("").contains("websocket")) {
+        if (headers.value(HeaderNames.UPGRADE)
+                .orElse("")
+                .toLowerCase(Locale.ROOT)
+                .contains("websocket")) {
             try {
                 guard.check(((InetSocketAddress) connection.remotePeer().address()).getAddress(), headers);
                 if (queue != null && !queue.awaitTurn()) {

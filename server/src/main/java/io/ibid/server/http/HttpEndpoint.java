@@ -8,6 +8,7 @@ import io.helidon.webserver.WebServer;
 import io.helidon.webserver.http.Handler;
 import io.helidon.webserver.http.HttpRouting;
 import io.helidon.webserver.http1.Http1Config;
+import io.helidon.webserver.http1.Http1ConnectionSelector;
 import io.helidon.webserver.websocket.WsConfig;
 import io.helidon.webserver.websocket.WsRouting;
 import io.ibid.core.error.ErrorCode;
@@ -61,6 +62,10 @@ public final class HttpEndpoint implements AutoCloseable {
         Connections connections = new Connections();
         ReadTimeout readTimeout = new ReadTimeout(timeout);
         HandshakeQueue queue = new HandshakeQueue(backlog);
+        Http1Config http = Http1Config.builder()
+                .addReceiveListener(
+                        new GuardedUpgrades(readTimeout, connections, upgrades, certificates == null ? queue : null))
+                .build();
         WebServer server = WebServer.builder()
                 .address(address)
                 .port(port)
@@ -83,9 +88,9 @@ public final class HttpEndpoint implements AutoCloseable {
                 // Else it finds HTTP a second time, and of two protocols it chooses by the first line: it hangs up
                 // without a word on whoever speaks neither.
                 .protocolsDiscoverServices(false)
-                .addProtocol(Http1Config.builder()
-                        .addReceiveListener(new GuardedUpgrades(
-                                readTimeout, connections, upgrades, certificates == null ? queue : null))
+                .addConnectionSelector(Http1ConnectionSelector.builder()
+                        .config(http)
+                        .addUpgrader(new AnyOriginUpgrader())
                         .build())
                 .addProtocol(WsConfig.create())
                 .directHandlers(PlainErrors.handlers(readTimeout, limits))

@@ -68,6 +68,8 @@ public class TrafficPolicyTest {
             assertThat(preflight.headers().firstValue("Access-Control-Allow-Headers"))
                     .hasValue("authorization,x-ditto-txn-id");
 
+            assertThat(refusedUpgrade(server, "Origin", APP)).isNull();
+
             HttpResponse<String> call = send(server, "POST", EXECUTE, "Origin", APP);
             assertThat(call.statusCode()).isEqualTo(401);
             assertThat(call.headers().firstValue(ALLOW_ORIGIN)).hasValue("*");
@@ -119,17 +121,39 @@ public class TrafficPolicyTest {
     }
 
     private static HttpResponse<?> refusedUpgrade(RealServer server, String client) {
+        return refusedUpgrade(server, FORWARDED, client);
+    }
+
+    private static HttpResponse<?> refusedUpgrade(RealServer server, String header, String value) {
         try {
             server.client
                     .newWebSocketBuilder()
-                    .header(FORWARDED, client)
+                    .header(header, value)
                     .buildAsync(
-                            URI.create("ws://127.0.0.1:" + server.http.port() + "/_ditto"), new WebSocket.Listener() {})
+                            URI.create("ws://127.0.0.1:" + server.http.port() + "/_ditto?routing_hint=7"),
+                            new WebSocket.Listener() {})
                     .join()
                     .abort();
             return null;
         } catch (CompletionException refused) {
             return ((WebSocketHandshakeException) refused.getCause()).getResponse();
+        }
+    }
+
+    @Test
+    void websockets_come_only_from_listed_origins_the_own_one_or_no_page(@TempDir Path folder) throws Exception {
+        TrafficPolicy policy = new TrafficPolicy(List.of(APP), List.of(), new Rate(3, 3_600), null);
+        try (RealServer server = new RealServer(folder, options -> options.traffic(policy))) {
+            for (String foreign : List.of(
+                    APP + ".example.org", APP + ":8443", "http://app.example.com", "http://127.0.0.1", "null")) {
+                assertThat(refusedUpgrade(server, "Origin", foreign).statusCode())
+                        .as(foreign)
+                        .isEqualTo(403);
+            }
+            assertThat(refusedUpgrade(server, "Origin", APP)).isNull();
+            assertThat(refusedUpgrade(server, "Origin", "http://127.0.0.1:" + server.http.port()))
+                    .isNull();
+            assertThat(refusedUpgrade(server, "User-Agent", "a device")).isNull();
         }
     }
 

@@ -27,15 +27,22 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -348,6 +355,42 @@ class ForwardingTest {
                             .join()
                             .statusCode())
                     .isEqualTo(401);
+        }
+    }
+
+    @Test
+    void the_websocket_of_an_allowed_page_reaches_the_leader(@TempDir Path data) throws IOException {
+        String page = "https://app.example.com";
+        TrafficPolicy policy = new TrafficPolicy(List.of(page), List.of(), null, null);
+        try (FakeCluster other = new FakeCluster(data);
+                HttpClient client = HttpClient.newHttpClient()) {
+            other.lead("demo", other.start(options -> options.traffic(policy)));
+            URI route = other.start(options -> options.traffic(policy))
+                    .request("/demo/_ditto", KEY)
+                    .build()
+                    .uri();
+            URI uri = URI.create(route.toString().replaceFirst("http", "ws"));
+            CompletableFuture<Boolean> greeted = new CompletableFuture<>();
+            WebSocket.Listener listener = new WebSocket.Listener() {
+                @Override
+                public CompletionStage<?> onBinary(WebSocket socket, ByteBuffer frame, boolean isLast) {
+                    greeted.complete(true);
+                    return null;
+                }
+            };
+            WebSocket socket = client.newWebSocketBuilder()
+                    .header("Origin", page)
+                    .buildAsync(uri, listener)
+                    .join();
+            try {
+                assertThat(greeted).succeedsWithin(Wait.LIMIT);
+            } finally {
+                socket.abort();
+            }
+            assertThatThrownBy(client.newWebSocketBuilder()
+                            .header("Origin", page + ".org")
+                            .buildAsync(uri, listener)::join)
+                    .hasCauseInstanceOf(WebSocketHandshakeException.class);
         }
     }
 
