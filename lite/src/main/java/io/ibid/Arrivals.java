@@ -1,6 +1,5 @@
 package io.ibid;
 
-import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.sdk.Watches;
 import java.util.Map;
@@ -8,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Who waits for a commit to arrive at a remote peer. Thread-safe. */
@@ -25,8 +23,9 @@ final class Arrivals {
         this.watches = watches;
     }
 
+    /** @param peerKey null for any server */
     @SuppressWarnings("NullAway") // Void has no other value
-    CompletableFuture<Void> when(long commitId, Predicate<Value.Struct> isMeant) {
+    CompletableFuture<Void> when(long commitId, @Nullable String peerKey) {
         CompletableFuture<Void> arrived = new CompletableFuture<>();
         if (database.isClosed()) {
             arrived.completeExceptionally(Closed.error(database.databaseId()));
@@ -37,12 +36,13 @@ final class Arrivals {
         // Whoever waits may have given up; that shows at the next look. And the first look may be over before this has
         // the handle.
         AtomicReference<Watches.@Nullable Handle> watch = new AtomicReference<>();
-        watch.set(watches.watch(LOOK_MS, () -> arrived.isDone() || has(commitId, isMeant), isOver -> {
-            if (isOver) {
-                arrived.complete(null);
-                forget(id, watch.get());
-            }
-        }));
+        watch.set(watches.watch(
+                LOOK_MS, () -> arrived.isDone() || database.sync().hasArrived(commitId, peerKey), isOver -> {
+                    if (isOver) {
+                        arrived.complete(null);
+                        forget(id, watch.get());
+                    }
+                }));
         if (arrived.isDone()) {
             forget(id, watch.get());
         }
@@ -54,15 +54,6 @@ final class Arrivals {
         if (watch != null) {
             watch.cancel();
         }
-    }
-
-    private boolean has(long commitId, Predicate<Value.Struct> isMeant) {
-        return database.sync().remotePeers().stream()
-                .filter(isMeant)
-                .anyMatch(remote -> remote.get("last_commit_acked") instanceof Value.Int(long commit)
-                        && commit >= commitId
-                        && (!remote.get("role").equals(Value.of("server"))
-                                || database.sync().isDelivered(commitId)));
     }
 
     void close() {

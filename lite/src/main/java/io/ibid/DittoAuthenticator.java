@@ -1,6 +1,5 @@
 package io.ibid;
 
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.legacy.DittoIdentity;
 import io.ibid.peer.platform.MainThread;
@@ -9,6 +8,7 @@ import io.ibid.peer.sdk.Stages;
 import io.ibid.peer.sdk.Watches;
 import io.ibid.peer.transport.login.ExpirationCall;
 import io.ibid.peer.transport.login.Login;
+import io.ibid.peer.transport.login.LoginProtocol;
 import io.ibid.peer.transport.login.LoginRejectedException;
 import io.ibid.peer.transport.login.LoginRenewal;
 import io.ibid.peer.transport.stream.ServerAddress;
@@ -226,12 +226,9 @@ public final class DittoAuthenticator {
         } catch (IbidException e) {
             return new LoginResult(null, DittoException.of(e));
         } catch (IOException e) {
+            IbidException failure = LoginProtocol.unreachable(server, e);
             return new LoginResult(
-                    null,
-                    DittoException.of(
-                            ErrorCode.AUTHENTICATION_FAILED.text(),
-                            "Cannot reach the server " + server + " to log in: " + e.getMessage(),
-                            e));
+                    null, DittoException.of(failure.code().text(), String.valueOf(failure.getMessage()), e));
         }
     }
 

@@ -156,12 +156,12 @@ public final class DittoSync {
      */
     public CompletionStage<Void> whenSynced(long commitId, String peerKey) {
         Objects.requireNonNull(peerKey, "peerKey");
-        return arrivals.when(commitId, remote -> remote.get("_id").equals(Value.of(peerKey)));
+        return arrivals.when(commitId, peerKey);
     }
 
     /** {@link #whenSynced} for any server: completes when a server has the commit, and the contents of the attachments that it added. */
     public CompletionStage<Void> whenSyncedToServer(long commitId) {
-        return arrivals.when(commitId, remote -> remote.get("role").equals(Value.of("server")));
+        return arrivals.when(commitId, null);
     }
 
     /** {@link #registerSubscription(String, Map)}. */

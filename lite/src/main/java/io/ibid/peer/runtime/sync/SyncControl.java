@@ -2,7 +2,6 @@ package io.ibid.peer.runtime.sync;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.env.ConnectionFailure;
-import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -11,10 +10,7 @@ import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.relay.VersionSigner;
 import io.ibid.core.settings.Catalogue;
-import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.sync.status.SyncFacts;
-import io.ibid.core.sync.status.SyncStatus;
-import io.ibid.core.sync.subscription.Subscriptions;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.LanStatus;
 import io.ibid.peer.radio.RadioContext;
@@ -47,6 +43,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -54,14 +51,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /** Controls the sync of one open database: ports, addresses, logins and subscriptions. Any thread but the loop's. */
 public final class SyncControl implements SyncState {
     /** The source of the candidates that an earlier run has met, and that may be long gone. */
     public static final String REMEMBERED_SOURCE = "remembered";
-
-    private static final Logger LOG = Logs.of(SyncControl.class);
 
     /** A loop that has ended runs no more tasks, so a wait for one looks at the phase this often. */
     private static final long CLOSE_CHECK_MS = 100;
@@ -81,7 +75,7 @@ public final class SyncControl implements SyncState {
     private final Runnable onStart;
     private final Lan lan;
     private final Map<RadioKind, RadioTransport> radios = new EnumMap<>(RadioKind.class);
-    private final SystemCollection remotePeers;
+    private final Acknowledgements acknowledgements;
     /** Empty unless ACTIVE. */
     private final Map<String, Transport.Listener> listeners = new LinkedHashMap<>();
     /** Loop only. */
@@ -89,7 +83,7 @@ public final class SyncControl implements SyncState {
 
     private final Object publishing = new Object();
     /** The login that the core knows of; replaced under {@link #publishing}. */
-    private volatile PublishedLogin published = new PublishedLogin(null, null);
+    private volatile PublishedLogin published = PublishedLogin.none();
 
     private List<String> configured = List.of();
     private volatile Phase phase = Phase.STOPPED;
@@ -115,10 +109,7 @@ public final class SyncControl implements SyncState {
         for (RadioKind kind : RadioKind.values()) {
             radios.put(kind, new RadioTransport(kind, context, lan::membership));
         }
-        this.remotePeers = database.sync().systemCollections().stream()
-                .filter(collection -> collection.name().equals("sync_peers"))
-                .findFirst()
-                .orElseThrow();
+        this.acknowledgements = new Acknowledgements(database.sync().status());
         transport.logins().keepRevocationsIn(new DatabaseRevocations(database.revocations(), loop));
         transport.followPrivacySetting(() -> database.parameters().current().get(Catalogue.TRANSPORTS_STRICT_PRIVACY));
         transport.whenCredentialChanges(this::publishCredential);
@@ -128,11 +119,10 @@ public final class SyncControl implements SyncState {
     /** Tells the core this peer's own grant, and whose revocations to obey. The lock keeps concurrent changes in order. */
     private void publishCredential() {
         synchronized (publishing) {
-            PeerCredential credential = transport.credential();
-            if (!Objects.equals(credential, published.credential())) {
-                PublishedLogin next = new PublishedLogin(credential, published.userInEffect());
+            PublishedLogin next = published.next(transport.credential());
+            if (next != null) {
                 published = next;
-                loop.execute(() -> database.setLogin(next.login(), next::onApplied, next::onFailed));
+                loop.execute(() -> next.applyTo(database));
                 lan.wakeUp();
             }
         }
@@ -147,8 +137,10 @@ public final class SyncControl implements SyncState {
     public @Nullable IbidException awaitLoginApplied() {
         publishCredential();
         PublishedLogin login = published;
+        CountDownLatch outcome = new CountDownLatch(1);
+        login.whenDecided(outcome::countDown);
         try {
-            while (!login.awaitOutcome(CLOSE_CHECK_MS)) {
+            while (outcome.getCount() > 0 && !outcome.await(CLOSE_CHECK_MS, TimeUnit.MILLISECONDS)) {
                 if (phase == Phase.CLOSED) {
                     return closedError.get();
                 }
@@ -163,10 +155,7 @@ public final class SyncControl implements SyncState {
 
     /** The user to show as logged in, given the user of a valid login: the former user or nobody, until that login has taken effect. */
     public @Nullable String userInEffect(String loggedIn) {
-        PublishedLogin login = published;
-        return login.isApplied() && Objects.equals(login.credential(), transport.credential())
-                ? loggedIn
-                : login.userInEffect();
+        return published.userInEffect(loggedIn, transport.credential());
     }
 
     /** Discards the login at a server. Later writes belong to the next user. Does not wait for the write lock, which the caller may hold. */
@@ -179,9 +168,9 @@ public final class SyncControl implements SyncState {
         }
     }
 
-    /** Whether a server has a commit that its synced commit has passed; see {@link SyncStatus#isDelivered}. */
-    public boolean isDelivered(long commit) {
-        return database.sync().status().isDelivered(commit);
+    /** See {@link Acknowledgements#has}. */
+    public boolean hasArrived(long commit, @Nullable String peerKey) {
+        return acknowledgements.has(commit, peerKey);
     }
 
     /**
@@ -279,7 +268,7 @@ public final class SyncControl implements SyncState {
 
     /** The rows of {@code system:sync_peers}: what is known of every remote peer, connected or not. */
     public List<Value.Struct> remotePeers() {
-        return remotePeers.rows();
+        return acknowledgements.remotePeers();
     }
 
     /** Records that this server has rejected a device's login, for {@code system:sync_diagnosis}. */
@@ -583,15 +572,8 @@ public final class SyncControl implements SyncState {
 
     /** @throws IbidException {@code query/unsupported} when other peers could not accept the subscription */
     public Subscription subscribe(String text, Value.Struct arguments, StatementOptions options) {
-        SubscriptionQuery query = SubscriptionQuery.prepare(text, options, arguments);
-        query.warnings().forEach(warning -> LOG.warn("{}: {}", warning, text));
-        Subscriptions subscriptions = database.sync().subscriptions();
-        subscriptions.quota().acquire(query);
-        loop.execute(() -> subscriptions.add(query));
-        return new Subscription(() -> {
-            loop.execute(() -> subscriptions.remove(query));
-            subscriptions.quota().release(query);
-        });
+        return Subscription.open(
+                database.sync().subscriptions(), loop, SubscriptionQuery.prepare(text, options, arguments), text);
     }
 
     private void closeListeners() {

@@ -11,14 +11,14 @@ import java.util.Arrays;
  *
  * <p>Immutable.
  */
-final class FrameCodec {
+public final class FrameCodec {
     /** The channel byte and the byte of version and flags. */
     static final int PREFIX_BYTES = 2;
 
     private static final int LZ4 = 1;
 
     /** The frame with its messages compressed, or the same array when that does not make it shorter. */
-    byte[] compress(byte[] frame) {
+    public byte[] compress(byte[] frame) {
         int length = frame.length - PREFIX_BYTES;
         if (!LINK_COMPRESSION_MIN_BYTES.isReachedBy(length)) {
             return frame;
@@ -39,7 +39,7 @@ final class FrameCodec {
     }
 
     /** The frame as its sender gave it to {@link #compress}. */
-    byte[] expand(byte[] frame) throws FrameException {
+    public byte[] expand(byte[] frame) throws FrameException {
         if ((frame[1] & LZ4) == 0) {
             return frame;
         }

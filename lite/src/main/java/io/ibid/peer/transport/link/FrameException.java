@@ -4,7 +4,7 @@ import io.ibid.core.env.ConnectionFailure;
 import io.ibid.peer.transport.stream.ConnectionException;
 
 /** The remote peer sent bytes that are no frame. */
-final class FrameException extends ConnectionException {
+public final class FrameException extends ConnectionException {
     private static final long serialVersionUID = 1L;
 
     FrameException(String message) {

@@ -1,9 +1,8 @@
 package io.ibid.peer.transport.login;
 
-import static io.ibid.core.threshold.TransportThreshold.LOGIN_HANDLER_MS;
-
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Platform;
+import io.ibid.peer.transport.login.HandlerDeadline.Verdict;
 import io.ibid.peer.transport.stream.ServerAddress;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -16,11 +15,6 @@ import org.slf4j.Logger;
 /** One call of the application's expiration handler. It runs on a thread of its own, so that a handler that hangs can be called again. */
 public final class ExpirationCall {
     private static final Logger log = Logs.of(ExpirationCall.class);
-
-    private static final long POLL_MS = 100;
-
-    /** The least time that a handler gets, and the time that it has to complete after a failed login. */
-    private static final long GRACE_MS = 2_000;
 
     private final Logins logins;
     private final ServerAddress server;
@@ -42,15 +36,12 @@ public final class ExpirationCall {
      * @param left the rest of the present login, half of which stays for another call; zero if there is none
      */
     public void run(Callable<CompletionStage<Void>> handler, Duration left) throws InterruptedException {
-        long limitMs = Math.min(
-                LOGIN_HANDLER_MS.startTimer(),
-                left.isZero() ? Long.MAX_VALUE : Math.max(left.toMillis() / 2, GRACE_MS));
-        Login before = logins.current(server);
+        HandlerDeadline deadline = new HandlerDeadline(logins.current(server), left);
         Thread caller = Platform.current().newIoThread("ibid-expiration-handler", () -> call(handler));
         caller.start();
         boolean isInTime = false;
         try {
-            isInTime = await(before, limitMs);
+            isInTime = await(deadline);
         } finally {
             if (!isInTime) {
                 isAbandoned = true;
@@ -58,12 +49,7 @@ public final class ExpirationCall {
             }
         }
         if (!isInTime) {
-            LOGIN_HANDLER_MS.expired();
-            log.warn(
-                    "The expiration handler {} has not completed within {} ms, and will be called again; it must complete the stage"
-                            + " that it returns",
-                    name,
-                    limitMs);
+            deadline.reportLate(log, name, "stage");
         }
     }
 
@@ -83,19 +69,11 @@ public final class ExpirationCall {
         completed.countDown();
     }
 
-    /** A login in flight has time limits of its own, and a slow server is not the handler's fault. */
-    private boolean await(@Nullable Login before, long limitMs) throws InterruptedException {
-        long leftMs = limitMs;
-        while (!completed.await(POLL_MS, TimeUnit.MILLISECONDS)) {
-            Login login = logins.current(server);
-            if (login != null && !login.equals(before)) {
-                return true;
-            }
-            leftMs = logins.isLoggingIn(server) ? Math.max(leftMs - POLL_MS, GRACE_MS) : leftMs - POLL_MS;
-            if (leftMs <= 0) {
-                return false;
-            }
+    private boolean await(HandlerDeadline deadline) throws InterruptedException {
+        Verdict verdict = Verdict.WAIT;
+        while (verdict == Verdict.WAIT && !completed.await(HandlerDeadline.POLL_MS, TimeUnit.MILLISECONDS)) {
+            verdict = deadline.poll(logins.current(server), logins.isLoggingIn(server));
         }
-        return true;
+        return verdict != Verdict.LATE;
     }
 }

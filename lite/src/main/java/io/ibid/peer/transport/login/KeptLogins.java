@@ -5,10 +5,9 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.Host;
-import io.ibid.peer.transport.tls.PeerCredential;
+import io.ibid.peer.transport.tls.LoginCredential;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateException;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -19,11 +18,12 @@ import org.slf4j.Logger;
  * Logins by server, also those of an earlier process: a device that starts without a network is still logged in until the login expires. An
  * expired login is kept, because its permissions still bind the device. Read when first asked for, since most databases never speak to a server. Thread-safe; may block.
  */
-final class KeptLogins {
+public final class KeptLogins {
     private static final Logger log = Logs.of(KeptLogins.class);
 
     private static final long RETRY_NS = TimeUnit.SECONDS.toNanos(1);
 
+    private final LoginCredential.Reader reader;
     private final Map<String, Login> byServer = new TreeMap<>();
     private @Nullable LoginStore store;
     private boolean isRead;
@@ -31,7 +31,11 @@ final class KeptLogins {
     /** When the last write has failed, by {@link System#nanoTime}; null if the store is up to date. */
     private @Nullable Long failedAtNs;
 
-    synchronized void keepIn(LoginStore where) {
+    public KeptLogins(LoginCredential.Reader reader) {
+        this.reader = reader;
+    }
+
+    public synchronized void keepIn(LoginStore where) {
         store = where;
         isRead = false;
     }
@@ -45,6 +49,12 @@ final class KeptLogins {
             write();
         }
         return byServer.get(server);
+    }
+
+    @Nullable
+    Login valid(String server) {
+        Login login = get(server);
+        return login != null && login.isValid() ? login : null;
     }
 
     synchronized void put(String server, Login login) {
@@ -90,13 +100,13 @@ final class KeptLogins {
                     }
                 }
             }
-        } catch (MalformedException | CertificateException e) {
+        } catch (MalformedException e) {
             log.warn("Cannot read the saved logins; a new login is needed: {}", e.getMessage());
         }
     }
 
     /** Null if a field is missing. */
-    private static @Nullable Login login(Value kept) throws CertificateException {
+    private @Nullable Login login(Value kept) {
         if (!(kept instanceof Value.Struct fields)
                 || !(fields.get("credential") instanceof Value.Text(String credential))
                 || !(fields.get("userId") instanceof Value.Text(String userId))
@@ -108,7 +118,7 @@ final class KeptLogins {
                 credential,
                 userId,
                 fields.get("clientInfo") instanceof Value.Text(String info) ? info : null,
-                PeerCredential.read(fields),
+                reader.read(fields),
                 fields.get("requiresCredentials").equals(Value.of(true)),
                 fields.get("secretHash") instanceof Value.Text(String hash) ? hash : "",
                 Login.Lifetime.restored(lifeMs, expiresAtMs),
@@ -145,8 +155,8 @@ final class KeptLogins {
         if (login.successorCredential() != null) {
             fields.put("successorCredential", Value.of(login.successorCredential()));
         }
-        if (login.peerCredential() != null) {
-            login.peerCredential().addTo(fields);
+        if (login.certified() != null) {
+            login.certified().addTo(fields);
         }
         return fields.build();
     }

@@ -1,5 +1,6 @@
 package io.ibid.peer.transport.login;
 
+import io.ibid.peer.transport.tls.LoginCredential;
 import io.ibid.peer.transport.tls.PeerCredential;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -10,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param credential the token that HELLO shows to the server
  * @param clientInfo the provider's JSON for the application; null if there is none
- * @param peerCredential what this device shows to other peers; null if the server issues no certificates
+ * @param certified the certificate and the grant; null if the server issues no certificates
  * @param requiresCredentials whether the server has a provider, so that its devices accept no peer without a certificate
  * @param secretHash identifies the provider and the token that were used
  * @param successorCredential the token for the time after the server has retired its previous CA; null unless the login is from an overlap
@@ -19,7 +20,7 @@ public record Login(
         String credential,
         String userId,
         @Nullable String clientInfo,
-        @Nullable PeerCredential peerCredential,
+        @Nullable LoginCredential certified,
         boolean requiresCredentials,
         String secretHash,
         Lifetime lifetime,
@@ -57,10 +58,15 @@ public record Login(
      */
     long leftMs(long wallMs) {
         long leftMs = lifetime.endAtMs() - wallMs;
-        if (peerCredential != null && wallMs >= peerCredential.grant().issuedAtMs()) {
-            leftMs = Math.max(leftMs, peerCredential.grant().expiresAtMs() - wallMs);
+        if (certified != null && wallMs >= certified.grant().issuedAtMs()) {
+            leftMs = Math.max(leftMs, certified.grant().expiresAtMs() - wallMs);
         }
         return Math.max(0, Math.min(leftMs, lifetime.monotonicLeftMs()));
+    }
+
+    /** What this device shows to other peers; null without a certificate, or on a platform without TLS. */
+    public @Nullable PeerCredential peerCredential() {
+        return certified instanceof PeerCredential usable ? usable : null;
     }
 
     /** The time until it expires; zero once it has. */
@@ -83,7 +89,7 @@ public record Login(
 
     /** What remains when the server refuses the token: the part that does not depend on the previous CA, or else the same login, expired. */
     Login refused() {
-        PeerCredential successor = peerCredential == null ? null : peerCredential.successor();
+        LoginCredential successor = certified == null ? null : certified.successor();
         if (successor != null && successorCredential != null) {
             return new Login(
                     successorCredential,
@@ -99,7 +105,7 @@ public record Login(
                 credential,
                 userId,
                 clientInfo,
-                peerCredential,
+                certified,
                 requiresCredentials,
                 secretHash,
                 Lifetime.restored(lifetime.totalMs(), 0),

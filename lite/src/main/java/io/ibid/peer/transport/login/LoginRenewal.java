@@ -1,7 +1,5 @@
 package io.ibid.peer.transport.login;
 
-import static io.ibid.core.threshold.TransportThreshold.LOGIN_RENEWAL_BACKOFF_MS;
-
 import io.ibid.core.env.Logs;
 import io.ibid.peer.platform.Platform;
 import java.time.Duration;
@@ -13,24 +11,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/**
- * Asks for a login on a thread of its own: at once when there is none, and at half the lifetime when there is one. A renewal that does not
- * succeed is repeated with exponential backoff, but always before half of the remaining time has passed. Thread-safe.
- */
+/** Asks for logins by a {@link RenewalSchedule}, on a thread of its own. Thread-safe. */
 public final class LoginRenewal {
     private static final Logger log = Logs.of(LoginRenewal.class);
-
-    /** The interval of requests while nobody is logged in, and the first delay of the backoff. */
-    private static final long INTERVAL_MS = 5_000;
-
-    private static final long MIN_DELAY_MS = 250;
 
     private final String threadName;
     private final Supplier<@Nullable Login> current;
     private final Request request;
     private final Semaphore changes = new Semaphore(0);
     private final AtomicBoolean isRetryDue = new AtomicBoolean();
-    private volatile long intervalMs = INTERVAL_MS;
+    private volatile long intervalMs = RenewalSchedule.INTERVAL_MS;
     private volatile @Nullable Thread thread;
 
     /** Tries to log in, or asks the application to. */
@@ -70,7 +60,7 @@ public final class LoginRenewal {
 
     /** Lets requests for a first login back off to this interval, and checks a login's age that rarely, to spare a battery; 0 ends that. */
     public void stretchInterval(long stretchedMs) {
-        intervalMs = Math.max(INTERVAL_MS, stretchedMs);
+        intervalMs = Math.max(RenewalSchedule.INTERVAL_MS, stretchedMs);
     }
 
     /** Ends the present wait, because a login that has failed may succeed now. */
@@ -82,28 +72,17 @@ public final class LoginRenewal {
 
     private void run() {
         try {
-            long backoffMs = INTERVAL_MS;
-            long loggedOutMs = INTERVAL_MS;
+            RenewalSchedule schedule = new RenewalSchedule();
             while (thread == Thread.currentThread()) {
                 Login login = current.get();
-                if (isRetryDue.getAndSet(false) || login != null) {
-                    loggedOutMs = INTERVAL_MS;
+                if (isRetryDue.getAndSet(false)) {
+                    schedule.resetLoggedOutBackoff();
                 }
-                if (login == null) {
-                    ask(Duration.ZERO);
-                    awaitChange(null, loggedOutMs);
-                    loggedOutMs = Math.min(2 * loggedOutMs, intervalMs);
-                } else if (login.isHalfOver()) {
-                    ask(login.left());
-                    backoffMs = LOGIN_RENEWAL_BACKOFF_MS.cap(backoffMs);
-                    awaitChange(login, Math.min(backoffMs, Math.max(login.left().toMillis() / 2, MIN_DELAY_MS)));
-                    backoffMs *= 2;
-                } else {
-                    backoffMs = INTERVAL_MS;
-                    // A wait does not count time in which the machine sleeps, so the login's age is checked
-                    // periodically.
-                    awaitChange(login, Math.min(intervalMs, login.untilHalf().toMillis() + 1));
+                Duration left = RenewalSchedule.due(login);
+                if (left != null) {
+                    ask(left);
                 }
+                awaitChange(login, schedule.nextDelayMs(login, left != null, intervalMs));
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();

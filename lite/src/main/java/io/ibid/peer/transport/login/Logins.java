@@ -5,7 +5,6 @@ import static io.ibid.core.threshold.TransportThreshold.LOGIN_WAIT_MS;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.platform.Platform;
 import io.ibid.peer.transport.stream.ConnectionException;
@@ -18,7 +17,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -42,7 +40,7 @@ public final class Logins {
 
     private final LoginClient client;
     private final Runnable onChange;
-    private final KeptLogins logins = new KeptLogins();
+    private final KeptLogins logins = new KeptLogins(PeerCredential::read);
     private volatile Runnable listener = () -> {};
 
     /** Guards the fields below it, and the accounts. */
@@ -64,29 +62,23 @@ public final class Logins {
         }
     }
 
-    /** How this process logs in at one server, and what has become of its attempts. */
+    /** How this process logs in at one server. */
     private final class Account {
         final ServerAddress server;
+        final LoginState state;
         final LoginRenewal renewal;
         /** A guest's login serves only the sessions with its server, and is no part of the identity. */
         final boolean isGuest;
         /** Null if the application logs in itself. */
         volatile @Nullable Supplier<Secret> secret;
-        /** The provider that was last named; null until there is one. */
-        @Nullable
-        String provider;
-
-        int running;
-        /** Why the last attempt failed; null after a success. */
-        @Nullable
-        ConnectionFailure failure;
-        /** The failure that a dial has last passed on. */
-        @Nullable
-        ConnectionFailure reported;
 
         Account(ServerAddress server, boolean isGuest) {
             this.server = server;
             this.isGuest = isGuest;
+            this.state = new LoginState(logins, server);
+            if (closed) {
+                state.close();
+            }
             this.renewal = new LoginRenewal("ibid-login-" + server, () -> current(server), left -> {
                 if (!left.isZero()) { // otherwise the dialer logs in, with its own backoff
                     tryToRenew(this);
@@ -99,19 +91,6 @@ public final class Logins {
         Secret currentSecret() {
             Supplier<Secret> source = secret;
             return source == null ? null : source.get();
-        }
-
-        boolean hasNewFailure() {
-            return failure != null && !failure.equals(reported);
-        }
-
-        /** Until a login or a named provider shows that the server is one for development, it is assumed to have a provider. */
-        boolean requiresCredentials() {
-            Login last = logins.get(server.toString());
-            if (last != null && last.requiresCredentials()) {
-                return true;
-            }
-            return provider == null ? last == null : !provider.equals(DEVELOPMENT);
         }
     }
 
@@ -152,7 +131,7 @@ public final class Logins {
         change(() -> {
             Account account = accountAt(server);
             account.secret = secret;
-            account.provider = provider;
+            account.state.setProvider(provider);
             adjustRenewals();
         });
     }
@@ -183,19 +162,18 @@ public final class Logins {
 
     /** The login that is valid now; null when there is none. */
     public @Nullable Login current(ServerAddress server) {
-        Login login = logins.get(server.toString());
-        return login != null && login.isValid() ? login : null;
+        return logins.valid(server.toString());
     }
 
     boolean isLoggingIn(ServerAddress server) {
-        return locked(() -> accountAt(server).running > 0);
+        return locked(() -> accountAt(server).state.isLoggingIn());
     }
 
     /** Discards the login and the token. A login that is in flight is discarded. */
     public void forget(ServerAddress server) {
         change(() -> {
-            logins.remove(server.toString());
             Account before = accountAt(server);
+            before.state.logOut();
             before.renewal.stop();
             accounts.put(server, new Account(server, before.isGuest));
         });
@@ -206,18 +184,14 @@ public final class Logins {
         Platform.current()
                 .startIo(
                         "ibid-login-refused",
-                        () -> change(() -> {
-                            Login login = current(server);
-                            if (!closed && login != null && login.credential().equals(credential)) {
-                                logins.put(server.toString(), login.refused());
-                            }
-                        }));
+                        () -> change(() -> accountAt(server).state.recordRefusal(credential)));
     }
 
     /** Nobody waits for a login any more. */
     public void close() {
         update(() -> {
             closed = true;
+            accounts.values().forEach(account -> account.state.close());
             adjustRenewals();
         });
     }
@@ -229,16 +203,13 @@ public final class Logins {
             if (own.isEmpty()) {
                 return Identity.ANONYMOUS;
             }
-            Identity.Mode mode = own.stream().anyMatch(Account::requiresCredentials)
+            Identity.Mode mode = own.stream().anyMatch(account -> account.state.requiresCredentials())
                     ? Identity.Mode.CERTIFIED
                     : Identity.Mode.DEVELOPMENT;
             PeerCredential expired = null;
             for (Account account : own) {
-                Login login = logins.get(account.server.toString());
-                // A development server must not vouch for peers of a device that also has a real login.
-                if (login == null
-                        || login.peerCredential() == null
-                        || (mode == Identity.Mode.CERTIFIED && !login.requiresCredentials())) {
+                Login login = account.state.identifying(mode == Identity.Mode.CERTIFIED);
+                if (login == null) {
                     continue;
                 }
                 if (login.isValid()) {
@@ -274,7 +245,7 @@ public final class Logins {
             while (!closed
                     && !identity().allowsPlainTcp(isLoopback)
                     && ownAccounts().stream()
-                            .allMatch(account -> account.failure == null && current(account.server) == null)
+                            .allMatch(account -> !account.state.hasFailed() && current(account.server) == null)
                     && !LOGIN_WAIT_MS.observe(leftNs <= 0)) {
                 leftNs = changed.awaitNanos(leftNs);
             }
@@ -286,8 +257,7 @@ public final class Logins {
     }
 
     /**
-     * Waits until there is a login or a token to get one with, until the application's login fails for a new cause, or until the application
-     * has had enough time to begin one.
+     * Waits as {@link LoginState#keepsDialWaiting} says, or until there is a token to log in with.
      *
      * @return why there is no login, in case there is none
      */
@@ -296,20 +266,15 @@ public final class Logins {
         lock.lock();
         try {
             Account account = accountAt(server);
-            while (!closed && current(server) == null && account.secret == null && !account.hasNewFailure()) {
-                if (!LOGIN_WAIT_MS.observe(leftNs <= 0)) {
+            while (account.secret == null && account.state.keepsDialWaiting(LOGIN_WAIT_MS.observe(leftNs <= 0))) {
+                if (leftNs > 0) {
                     leftNs = changed.awaitNanos(leftNs);
-                } else if (account.running > 0 && account.failure == null) {
-                    changed.await();
                 } else {
-                    break;
+                    changed.await();
                 }
                 account = accountAt(server);
             }
-            account.reported = account.failure;
-            return Objects.requireNonNullElse(
-                    account.failure,
-                    new ConnectionFailure(ConnectionFailure.Kind.NO_CREDENTIAL, "not logged in to this server"));
+            return account.state.reportFailure();
         } catch (InterruptedException e) {
             throw interrupted(e);
         } finally {
@@ -366,13 +331,10 @@ public final class Logins {
      */
     public Login login(ServerAddress server, String provider, String token) throws IOException {
         Account account = locked(() -> accountAt(server));
-        change(() -> {
-            account.provider = provider;
-            account.running++;
-        });
+        change(() -> account.state.beginAttempt(provider));
         try {
             Login login = client.login(server, provider, token, authority -> obeys(account, authority));
-            change(() -> recordSuccess(account, login));
+            change(() -> account.state.recordSuccess(login));
             return login;
         } catch (IbidException refused) {
             update(() -> recordFailure(account, NetworkErrors.classify(refused)));
@@ -383,7 +345,7 @@ public final class Logins {
             update(() -> recordFailure(account, cause));
             throw new ConnectionException(cause);
         } finally {
-            update(() -> account.running--);
+            update(account.state::endAttempt);
         }
     }
 
@@ -397,29 +359,8 @@ public final class Logins {
                         || !hasServerBesides(account.server));
     }
 
-    private void recordSuccess(Account account, Login login) {
-        if (closed || accounts.get(account.server) != account) {
-            throw new IbidException(
-                    ErrorCode.AUTHENTICATION_FAILED,
-                    "the login was discarded, because the application logged out or closed the database meanwhile");
-        }
-        logins.put(account.server.toString(), login);
-        account.failure = null;
-        account.reported = null;
-    }
-
-    /** While an earlier login is valid no dial fails for want of one, so a failed renewal is logged here. */
-    private void recordFailure(Account account, ConnectionFailure cause) {
-        if (!closed
-                && current(account.server) != null
-                && !cause.equals(account.failure)
-                && !Thread.currentThread().isInterrupted()) {
-            log.warn(
-                    "cannot renew the login at {}: {}; sync ends when the current login expires",
-                    account.server,
-                    cause.text());
-        }
-        account.failure = cause;
+    private static void recordFailure(Account account, ConnectionFailure cause) {
+        account.state.recordFailure(cause, Thread.currentThread().isInterrupted());
     }
 
     private Account accountAt(ServerAddress server) {

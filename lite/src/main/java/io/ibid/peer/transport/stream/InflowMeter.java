@@ -68,14 +68,19 @@ public final class InflowMeter {
         var unused = handshake.whenComplete((result, failure) -> ended.countDown());
         long leftMs = limitMs.startTimer() * percent / 100;
         while (!ended.await(leftMs, MILLISECONDS)) {
-            long extensionMs = HANDSHAKE_EXTENSION_MS.cap(Inflow.transferMs(bytes));
-            leftMs = limitMs.value() * percent / 100 - Math.max(msSince(lastByteNs), msSince(startNs) - extensionMs);
+            leftMs = limitMs.value() * percent / 100 - spentMs();
             if (leftMs <= 0) {
                 limitMs.expired();
                 return false;
             }
         }
         return true;
+    }
+
+    /** How much of its time limit a handshake that began with this meter has used. */
+    public long spentMs() {
+        long extensionMs = HANDSHAKE_EXTENSION_MS.cap(Inflow.transferMs(bytes));
+        return Math.max(msSince(lastByteNs), msSince(startNs) - extensionMs);
     }
 
     private static long msSince(long ns) {

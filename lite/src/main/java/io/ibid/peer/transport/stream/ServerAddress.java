@@ -54,7 +54,10 @@ public record ServerAddress(URI uri) {
         if (uri.getRawQuery() != null || uri.getRawFragment() != null || uri.getRawUserInfo() != null) {
             throw invalid(text, "only a host, a port and a path are allowed", null);
         }
-        String path = uri.getRawPath() == null ? "" : uri.getRawPath().replaceAll("/+$", "");
+        String path = uri.getRawPath() == null ? "" : uri.getRawPath();
+        while (path.endsWith("/")) {
+            path = path.substring(0, path.length() - 1);
+        }
         String whole = path.endsWith(SYNC_PATH) ? path : path + SYNC_PATH;
         return new ServerAddress(URI.create(webSocket + "://" + uri.getRawAuthority() + whole));
     }
@@ -75,10 +78,14 @@ public record ServerAddress(URI uri) {
      */
     public void requireSafe() throws UnknownHostException {
         if (!isSecure() && !isLoopback()) {
-            throw new IbidException(
-                    ErrorCode.TRANSPORT_TLS_REQUIRED,
-                    "a server on another machine requires https or wss, but the URL is " + this);
+            throw tlsRequired();
         }
+    }
+
+    public IbidException tlsRequired() {
+        return new IbidException(
+                ErrorCode.TRANSPORT_TLS_REQUIRED,
+                "a server on another machine requires https or wss, but the URL is " + this);
     }
 
     /** Blocks while the name is resolved. */

@@ -145,7 +145,7 @@ public final class CertificateAuthority {
 
     static CertificateAuthority parse(String pem, String databaseId) throws GeneralSecurityException {
         X509Certificate certificate = Pem.certificates(pem).getFirst();
-        List<byte[]> keys = Pem.blocks(Pem.PRIVATE_KEY, pem);
+        List<byte[]> keys = PemBlocks.read(Pem.PRIVATE_KEY, pem);
         if (keys.isEmpty()) {
             throw new InvalidKeyException("the private key is missing");
         }

@@ -25,11 +25,11 @@ final class CertificateExtensions {
 
     static byte @Nullable [] find(byte[] signedPart, String oid) {
         try {
-            for (ByteBuffer fields = enter(ByteBuffer.wrap(signedPart)); fields.hasRemaining(); ) {
+            for (ByteBuffer fields = Der.enter(ByteBuffer.wrap(signedPart)); fields.hasRemaining(); ) {
                 int tag = fields.get(fields.position()) & 0xff;
-                ByteBuffer field = enter(fields);
+                ByteBuffer field = Der.enter(fields);
                 if (tag == TAG) {
-                    return find(enter(field), Der.readContent(ByteBuffer.wrap(Der.oid(oid))));
+                    return find(Der.enter(field), Der.readContent(ByteBuffer.wrap(Der.oid(oid))));
                 }
             }
             return null;
@@ -41,16 +41,12 @@ final class CertificateExtensions {
     /** An extension is an identifier, perhaps the flag "critical", and the value. */
     private static byte @Nullable [] find(ByteBuffer extensions, byte[] identifier) {
         while (extensions.hasRemaining()) {
-            ByteBuffer extension = enter(extensions);
+            ByteBuffer extension = Der.enter(extensions);
             if (Arrays.equals(Der.readContent(extension), identifier)) {
                 byte[] second = Der.readContent(extension);
                 return extension.hasRemaining() ? Der.readContent(extension) : second;
             }
         }
         return null;
-    }
-
-    private static ByteBuffer enter(ByteBuffer in) {
-        return ByteBuffer.wrap(Der.readContent(in));
     }
 }

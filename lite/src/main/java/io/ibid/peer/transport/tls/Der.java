@@ -23,8 +23,6 @@ final class Der {
     private static final int OBJECT_IDENTIFIER = 0x06;
     private static final int UTC_TIME = 0x17;
     private static final int GENERALIZED_TIME = 0x18;
-    private static final DateTimeFormatter TIME =
-            DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private Der() {}
 
@@ -71,8 +69,15 @@ final class Der {
     static byte[] time(Instant instant) {
         int year = instant.atOffset(ZoneOffset.UTC).getYear();
         boolean isShort = year >= 1950 && year < 2050;
-        String text = TIME.format(instant).substring(isShort ? 2 : 0);
+        DateTimeFormatter format =
+                DateTimeFormatter.ofPattern("uuuuMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+        String text = format.format(instant).substring(isShort ? 2 : 0);
         return element(isShort ? UTC_TIME : GENERALIZED_TIME, text.getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** As {@link #readContent}, for an element that holds further ones. */
+    static ByteBuffer enter(ByteBuffer in) {
+        return ByteBuffer.wrap(readContent(in));
     }
 
     /**

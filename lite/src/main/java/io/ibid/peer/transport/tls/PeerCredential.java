@@ -3,9 +3,7 @@ package io.ibid.peer.transport.tls;
 import io.ibid.core.auth.Attestation;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
-import io.ibid.core.env.Signatures;
-import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Sha256;
+import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
@@ -33,7 +31,9 @@ public record PeerCredential(
         Grant grant,
         X509Certificate authority,
         @Nullable PeerCredential successor,
-        @Nullable SecretKey discoverySecret) {
+        @Nullable SecretKey discoverySecret)
+        implements LoginCredential {
+    static final String FOREIGN_ENCLOSURE = "the enclosed certificate belongs to another peer";
     static final String OTHER_AUTHORITY =
             "the remote peer's certificate is from another CA; both peers must log in at the same server and database";
 
@@ -50,7 +50,7 @@ public record PeerCredential(
     static final String RETIRED_KEY_OID = GRANT_HASH_OID + ".3";
 
     /** These extensions are octet strings, whose content follows a tag and a length. */
-    private static final int CONTENT_OFFSET = 2;
+    static final int CONTENT_OFFSET = 2;
 
     public PeerCredential(X509Certificate certificate, Grant grant, X509Certificate authority) {
         this(certificate, grant, authority, null, null);
@@ -108,7 +108,7 @@ public record PeerCredential(
         }
         X509Certificate enclosed = Pem.certificate(extension);
         if (!enclosed.getPublicKey().equals(outer.getPublicKey())) {
-            throw new CertificateException("the enclosed certificate belongs to another peer");
+            throw new CertificateException(FOREIGN_ENCLOSURE);
         }
         return enclosed;
     }
@@ -120,29 +120,17 @@ public record PeerCredential(
 
     /** Whether a certificate was issued for this grant. */
     static boolean certifies(X509Certificate certificate, byte[] encodedGrant) {
-        byte[] extension = CertificateExtensions.find(certificate, GRANT_HASH_OID);
-        byte[] hash = Sha256.digest().digest(encodedGrant);
-        return extension != null
-                && extension.length == CONTENT_OFFSET + hash.length
-                && Arrays.equals(extension, CONTENT_OFFSET, extension.length, hash, 0, hash.length);
+        return EncodedCredential.isHashOf(CertificateExtensions.find(certificate, GRANT_HASH_OID), encodedGrant);
     }
 
-    /** Null if the certificate is from a server that issues none. */
+    @Override
     public @Nullable Attestation attestation() {
-        byte[] extension = CertificateExtensions.find(certificate, ATTESTATION_OID);
-        return extension == null || extension.length != CONTENT_OFFSET + Signatures.BYTES
-                ? null
-                : Attestation.of(grant, Arrays.copyOfRange(extension, CONTENT_OFFSET, extension.length));
+        return encoded().attestation();
     }
 
-    /** The key that signs the server's revocations. */
+    @Override
     public PeerKey authorityKey() {
         return PeerKey.of(PublicPoint.of((ECPublicKey) authority.getPublicKey()));
-    }
-
-    /** The keys of all trusted CAs, the newest first. */
-    public List<PeerKey> authorityKeys() {
-        return successor == null ? List.of(authorityKey()) : List.of(successor.authorityKey(), authorityKey());
     }
 
     /** One for each trusted CA, the oldest first. A login without them has only its {@link #legacySecrets}. */
@@ -162,99 +150,42 @@ public record PeerCredential(
                 .toList();
     }
 
-    /** Adds {@code certificate}, {@code caCertificates}, {@code discoverySecrets} and {@code grant} to the response to a login. */
+    @Override
     public Value.Struct.Builder addTo(Value.Struct.Builder fields) {
-        if (discoverySecret != null) {
-            fields.put(
-                    "discoverySecrets",
-                    new Value.Array(discoverySecrets().stream()
-                            .<Value>map(secret -> Value.of(Base64.getEncoder().encodeToString(secret.getEncoded())))
-                            .toList()));
-        }
-        // Release 0.2.0 reads only the first.
-        List<X509Certificate> authorities =
-                successor == null ? List.of(authority) : List.of(authority, successor.authority);
-        return fields.put("certificate", Value.of(Pem.of(certificate)))
-                .put(
-                        "caCertificates",
-                        new Value.Array(authorities.stream()
-                                .<Value>map(each -> Value.of(Pem.of(each)))
-                                .toList()))
-                .put("grant", Value.of(Base64.getEncoder().encodeToString(grant.encode())));
+        return encoded().addTo(fields);
     }
 
-    /**
-     * Reads what {@link #addTo} wrote.
-     *
-     * @return null if there is no certificate, as from a server of version 0.1
-     * @throws CertificateException if the fields are damaged or do not belong together
-     */
-    public static @Nullable PeerCredential read(Value.Struct fields) throws CertificateException {
-        if (!(fields.get("certificate") instanceof Value.Text(String pem))) {
-            return null;
-        }
-        if (!(fields.get("grant") instanceof Value.Text(String base64))
-                || !(fields.get("caCertificates") instanceof Value.Array authorities)
-                || authorities.elements().isEmpty()) {
-            throw new CertificateException("grant or caCertificates is missing");
-        }
-        X509Certificate certificate = Pem.certificates(pem).getFirst();
-        // Release 0.2.0 has saved the login of an overlap without the new CA.
-        X509Certificate enclosed = authorities.elements().size() > 1 ? enclosedIn(certificate) : null;
+    private EncodedCredential encoded() {
+        return new EncodedCredential(
+                Pem.of(certificate),
+                grant,
+                Pem.of(authority),
+                successor == null ? null : successor.encoded(),
+                discoverySecret == null ? null : Base64.getEncoder().encodeToString(discoverySecret.getEncoded()));
+    }
+
+    /** See {@link LoginCredential.Reader}. */
+    public static @Nullable PeerCredential read(Value.Struct fields) {
+        EncodedCredential encoded = EncodedCredential.read(fields);
         try {
-            Grant grant = Grant.decode(Base64.getDecoder().decode(base64));
-            if (!certifies(certificate, grant.encode())) {
-                throw new CertificateException("the certificate was issued for another grant");
-            }
-            return new PeerCredential(
-                    certificate,
-                    grant,
-                    readAuthority(authorities.elements().getFirst()),
-                    enclosed == null
-                            ? null
-                            : new PeerCredential(
-                                    enclosed,
-                                    grant,
-                                    readAuthority(authorities.elements().getLast()),
-                                    null,
-                                    readSecret(fields, 1)),
-                    readSecret(fields, 0));
-        } catch (IllegalArgumentException | IbidException e) {
-            throw new CertificateException("the grant is invalid: " + e.getMessage(), e);
+            return encoded == null ? null : decode(encoded);
+        } catch (CertificateException e) {
+            throw new MalformedException(String.valueOf(e.getMessage()));
         }
     }
 
-    private static @Nullable SecretKey readSecret(Value.Struct fields, int index) throws CertificateException {
-        Value secrets = fields.get("discoverySecrets");
-        if (secrets.equals(Value.MISSING)) {
-            return null;
-        }
-        String invalid = "discoverySecrets must hold " + DiscoverySecrets.BYTES + " bytes in base64 for each CA";
-        if (!(secrets instanceof Value.Array(List<Value> all)
-                && index < all.size()
-                && all.get(index) instanceof Value.Text(String base64))) {
-            throw new CertificateException(invalid);
-        }
-        try {
-            byte[] secret = Base64.getDecoder().decode(base64);
-            if (secret.length != DiscoverySecrets.BYTES) {
-                throw new CertificateException(invalid);
-            }
-            return DiscoverySecrets.of(secret);
-        } catch (IllegalArgumentException e) {
-            throw new CertificateException(invalid, e);
-        }
-    }
-
-    private static X509Certificate readAuthority(Value pem) throws CertificateException {
-        if (!(pem instanceof Value.Text(String text))) {
-            throw new CertificateException("caCertificates must hold strings");
-        }
-        X509Certificate authority = Pem.certificates(text).getFirst();
+    private static PeerCredential decode(EncodedCredential encoded) throws CertificateException {
+        X509Certificate authority = Pem.certificates(encoded.authority()).getFirst();
         if (!(authority.getPublicKey() instanceof ECPublicKey)) {
             throw new CertificateException("the CA has no P-256 key");
         }
-        return authority;
+        String secret = encoded.discoverySecret();
+        return new PeerCredential(
+                Pem.certificates(encoded.certificate()).getFirst(),
+                encoded.grant(),
+                authority,
+                encoded.successor() == null ? null : decode(encoded.successor()),
+                secret == null ? null : DiscoverySecrets.of(Base64.getDecoder().decode(secret)));
     }
 
     @Override

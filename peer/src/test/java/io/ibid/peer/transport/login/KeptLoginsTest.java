@@ -47,7 +47,7 @@ class KeptLoginsTest {
     }
 
     private KeptLogins open() {
-        KeptLogins logins = new KeptLogins();
+        KeptLogins logins = new KeptLogins(PeerCredential::read);
         logins.keepIn(new LoginFile(directory.resolve("logins"), DataCipher.NONE));
         return logins;
     }

@@ -1,0 +1,216 @@
+package io.ibid.peer.transport.login;
+
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_MS;
+
+import io.ibid.core.env.ConnectionFailure.Kind;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.platform.Hex;
+import io.ibid.core.threshold.LoginThreshold;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.Sha256;
+import io.ibid.core.value.Value;
+import io.ibid.peer.transport.stream.ConnectionException;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.peer.transport.tls.LoginCredential;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of a login, without any I/O: the server hands out a challenge, and the device returns it signed with its own key, together with the
+ * user's token. See docs/internals/wire.md. Thread-safe.
+ */
+public final class LoginProtocol {
+    public static final String CHALLENGE_PATH = "/auth/cert";
+    public static final String LOGIN_PATH = "/auth/login";
+
+    private static final int OK = 200;
+    private static final int UNAUTHORIZED = 401;
+
+    private final String databaseId;
+    private final String peerKey;
+    private final UnaryOperator<byte[]> signer;
+    private final LoginCredential.Reader reader;
+
+    /** After a response has timed out, the next login asks for few revocations, so that their size cannot keep a slow link from logging in. */
+    private volatile boolean hasTimedOut;
+
+    /** @param signer returns the device's signature in DER */
+    public LoginProtocol(
+            String databaseId, String peerKey, UnaryOperator<byte[]> signer, LoginCredential.Reader reader) {
+        this.databaseId = databaseId;
+        this.peerKey = peerKey;
+        this.signer = signer;
+        this.reader = reader;
+    }
+
+    /**
+     * Returns the JSON of the second request.
+     *
+     * @param first the first response
+     * @param revocationsDigest null if the device stores no revocations
+     */
+    public String request(Value.Struct first, String provider, String token, @Nullable String revocationsDigest)
+            throws IOException {
+        String challenge = text(first, "challenge");
+        byte[] signature = signer.apply(challenge.getBytes(StandardCharsets.US_ASCII));
+        Value.Struct.Builder request = Value.Struct.builder()
+                .put("databaseID", Value.of(databaseId))
+                .put("provider", Value.of(provider))
+                .put("token", Value.of(token))
+                .put("challenge", Value.of(challenge))
+                .put(
+                        "signature",
+                        Value.of(Base64.getUrlEncoder().withoutPadding().encodeToString(signature)))
+                .put("peerKey", Value.of(peerKey));
+        if (revocationsDigest != null) {
+            request.put("revocationsDigest", Value.of(revocationsDigest));
+            if (!hasTimedOut) {
+                request.put("revocationsBytes", Value.of(LoginThreshold.LOGIN_REVOCATIONS_BYTES.value()));
+            }
+        }
+        return Json.write(request.build());
+    }
+
+    /**
+     * Returns the body of either response.
+     *
+     * @throws LoginRejectedException if the server rejects the token
+     */
+    public static Value.Struct parse(URI uri, int statusCode, byte[] json) throws IOException {
+        String status = describeStatus(uri, statusCode);
+        Value body;
+        try {
+            body = Json.parse(json);
+        } catch (MalformedException e) {
+            throw new ConnectionException(Kind.NOT_A_PEER, status + " and a body that is not JSON");
+        }
+        if (statusCode == UNAUTHORIZED) {
+            throw new LoginRejectedException(kind(body, Kind.LOGIN_REJECTED), reason(body), clientInfo(body));
+        }
+        if (statusCode != OK || !(body instanceof Value.Struct struct)) {
+            throw new ConnectionException(kind(body, Kind.OTHER), status + ": " + reason(body));
+        }
+        return struct;
+    }
+
+    static String describeStatus(URI uri, int status) {
+        return uri + " responded with HTTP status " + status;
+    }
+
+    /** Fails once too much of a response has arrived. */
+    public static void checkLength(long bytes) throws IOException {
+        if (LOGIN_RESPONSE_BYTES.isExceededBy(bytes)) {
+            throw new IOException(
+                    "the response to the login is longer than " + LOGIN_RESPONSE_BYTES.value() + " bytes");
+        }
+    }
+
+    /** Notes that a response has not come in time, and returns the failure. */
+    public ConnectionException onTimeout() {
+        hasTimedOut = true;
+        return new ConnectionException(
+                Kind.NO_RESPONSE,
+                "the server did not respond to the login within " + LOGIN_RESPONSE_MS.value() + " ms");
+    }
+
+    /** The encoded revocations of the second response, which must be stored before its login is used. Servers of earlier releases send none. */
+    public static List<byte[]> revocations(Value.Struct response) throws IOException {
+        List<byte[]> encodings = new ArrayList<>();
+        if (response.get("revocations") instanceof Value.Array(List<Value> texts)) {
+            for (Value text : texts) {
+                encodings.add(base64(text));
+            }
+        }
+        return encodings;
+    }
+
+    public static IOException revocationsNotStored(@Nullable Exception cause) {
+        return new IOException(
+                "the revocations that the login has brought were not stored within " + LOGIN_RESPONSE_MS.value()
+                        + " ms; a transaction may be holding the write lock",
+                cause);
+    }
+
+    /** The error for the application if its login fails before the server has judged the token. */
+    public static IbidException unreachable(ServerAddress server, IOException cause) {
+        return new IbidException(
+                ErrorCode.AUTHENTICATION_FAILED,
+                "Cannot reach the server " + server + " to log in: " + cause.getMessage(),
+                cause);
+    }
+
+    private static byte[] base64(Value revocation) throws IOException {
+        try {
+            if (revocation instanceof Value.Text(String text)) {
+                return Base64.getDecoder().decode(text);
+            }
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the response to the login has a revocation that is not base64", e);
+        }
+        throw new IOException("the response to the login has a revocation that is not a string");
+    }
+
+    /** Reads the second response. */
+    public Login read(Value.Struct response, String provider, String token) throws IOException {
+        hasTimedOut = false;
+        long seconds = response.get("expirationSeconds") instanceof Value.Int whole ? whole.value() : 0;
+        long lifeMs = TimeUnit.SECONDS.toMillis(Math.clamp(seconds, 0, Integer.MAX_VALUE));
+        try {
+            return new Login(
+                    text(response, "jwt"),
+                    text(response, "userID"),
+                    clientInfo(response),
+                    reader.read(response),
+                    !provider.equals(Logins.DEVELOPMENT)
+                            || response.get("requiresCredentials").equals(Value.of(true)),
+                    hash(provider, token),
+                    Login.Lifetime.of(lifeMs, lifeMs),
+                    response.get("successorJwt") instanceof Value.Text(String successor) ? successor : null);
+        } catch (MalformedException e) {
+            throw new IOException("the response to the login has an invalid certificate: " + e.getMessage());
+        }
+    }
+
+    /** Identifies a provider and a token without revealing the token. */
+    String hash(String provider, String token) {
+        byte[] salted = (peerKey + '\n' + provider + '\n' + token).getBytes(StandardCharsets.UTF_8);
+        return Hex.format(Sha256.digest().digest(salted));
+    }
+
+    private static @Nullable String clientInfo(Value body) {
+        Value info = body instanceof Value.Struct struct ? struct.get("clientInfo") : Value.NULL;
+        return info == Value.MISSING || info == Value.NULL ? null : Json.write(info);
+    }
+
+    private static Kind kind(Value body, Kind otherwise) {
+        boolean isUnknownDatabase = body instanceof Value.Struct struct
+                && struct.get("error") instanceof Value.Struct error
+                && error.get("code").equals(Value.of(Logins.UNKNOWN_DATABASE));
+        return isUnknownDatabase ? Kind.OTHER_DATABASE : otherwise;
+    }
+
+    private static String reason(Value body) {
+        return body instanceof Value.Struct struct
+                        && struct.get("error") instanceof Value.Struct error
+                        && error.get("description") instanceof Value.Text text
+                ? text.value()
+                : "no reason given";
+    }
+
+    private static String text(Value.Struct response, String field) throws IOException {
+        if (response.get(field) instanceof Value.Text text) {
+            return text.value();
+        }
+        throw new IOException("the response to the login has no " + field);
+    }
+}
