@@ -1,3 +1,4 @@
+import type { DittoEncryptionKey } from './encryption-key.ts';
 import { DittoError } from './errors.ts';
 
 /** Syncs with a server, after a login. */
@@ -21,6 +22,7 @@ export interface DittoConfigOptions {
   databaseID: string;
   connect: DittoConfigConnect;
   persistenceDirectory?: string;
+  encryptionKey?: DittoEncryptionKey;
   systemParameters?: SystemParameters;
 }
 
@@ -38,6 +40,8 @@ export class DittoConfig {
   connect: DittoConfigConnect;
   /** A path in Node, and a name in the origin's storage in a browser. The default is `ditto-` and the database id. */
   persistenceDirectory?: string;
+  /** Encrypts a new database at rest. Each later opening needs the same key. */
+  encryptionKey?: DittoEncryptionKey;
   /** They apply from the start, and again when another tab takes over. */
   systemParameters?: SystemParameters;
 
@@ -50,6 +54,7 @@ export class DittoConfig {
     this.databaseID = options.databaseID;
     this.connect = options.connect;
     this.persistenceDirectory = options.persistenceDirectory;
+    this.encryptionKey = options.encryptionKey;
     this.systemParameters = options.systemParameters;
   }
 

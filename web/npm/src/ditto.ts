@@ -1,9 +1,11 @@
 import { Client } from './client/client.ts';
 import { checkedCopy, DittoConfig } from './config.ts';
+import { keyBytes } from './encryption-key.ts';
 import { messageOf } from './errors.ts';
 import { loadEngine, platform, requireSupport } from './init.ts';
 import { Logger } from './logger.ts';
 import { VERSION } from './protocol.ts';
+import { DittoStorage } from './storage.ts';
 import type { OpenOptions } from './worker/wasm.ts';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
@@ -39,6 +41,7 @@ export class Ditto {
   readonly config: Readonly<DittoConfig>;
   /** In a browser, the name of the database in the origin's storage. */
   readonly absolutePersistenceDirectory: string;
+  readonly storage: DittoStorage;
   readonly #connection: Client;
   #closing: Promise<void> | undefined;
 
@@ -49,6 +52,7 @@ export class Ditto {
     this.absolutePersistenceDirectory = options.directory;
     const connection = new Client(platform, options, loadEngine());
     this.#connection = connection;
+    this.storage = new DittoStorage(connection);
   }
 
   get isClosed(): boolean {
@@ -73,6 +77,7 @@ function openOptions(config: DittoConfig): OpenOptions {
     connect: config.connect,
     // The engine rejects an id with a slash, but only after the directory is created.
     directory: platform.resolve(config.persistenceDirectory ?? `ditto-${encodeURIComponent(databaseID)}`),
+    ...(config.encryptionKey != null && { encryptionKey: keyBytes(config.encryptionKey) }),
     systemParameters: config.systemParameters ?? {},
     platform: platform.name,
   };

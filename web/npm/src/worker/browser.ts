@@ -2,6 +2,7 @@
 import { decode } from '../cbor.ts';
 import { messageOf } from '../errors.ts';
 import { names, type Start, type ToPage, type ToWorker } from '../protocol.ts';
+import { openDisk } from './disk-browser.ts';
 import { announce, campaign, tryHold } from './election.ts';
 import { Leader } from './leader.ts';
 import { Follower, serveFollowers, termsOf } from './relay.ts';
@@ -33,7 +34,7 @@ function crash(start: Start, event: Event, cause: unknown): void {
 }
 
 function lead(start: Start): Leader {
-  role = new Leader(start, openEngine(start, {}), toPage);
+  role = new Leader(start, openEngine(start, { openDisk }), toPage);
   return role;
 }
 

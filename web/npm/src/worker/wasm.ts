@@ -3,6 +3,7 @@ import { decode } from '../cbor.ts';
 import type { DittoConfigConnect, SystemParameters } from '../config.ts';
 import { DittoError, engineError, messageOf } from '../errors.ts';
 import type { Answer, Failure, Start } from '../protocol.ts';
+import type { Disk } from './files.ts';
 import { createLoop } from './loop.ts';
 
 /** What the engine is opened with. It gets these as a CBOR struct. */
@@ -32,7 +33,7 @@ export interface Engine extends Pick<Exports, 'call' | 'cancel' | 'disconnect'> 
 
 /** The parts of the engine's host that differ between a browser and Node. */
 export interface HostParts {
-  openDisk?(directory: string): Promise<{ files: object; crypto: object; close(): Promise<void> }>;
+  openDisk(directory: string): Promise<Disk>;
 }
 
 /** In the order of `Calls.Kind`. */
@@ -40,7 +41,7 @@ const KINDS = ['reply', 'error', 'event'] as const;
 
 export async function openEngine(start: Start, parts: HostParts): Promise<Engine> {
   const options = decode<OpenOptions>(start.options);
-  const [loaded, opened] = await Promise.allSettled([instantiate(start.wasm), parts.openDisk?.(options.directory)]);
+  const [loaded, opened] = await Promise.allSettled([instantiate(start.wasm), parts.openDisk(options.directory)]);
   const disk = unwrap(opened);
   try {
     const { open, close, call, cancel, disconnect } = unwrap(loaded);
@@ -48,12 +49,12 @@ export async function openEngine(start: Start, parts: HostParts): Promise<Engine
       call,
       cancel,
       disconnect,
-      close: () => new Promise<void>((resolve) => close(resolve)).finally(() => disk?.close()),
+      close: () => new Promise<void>((resolve) => close(resolve)).finally(() => disk.close()),
     };
     const host = {
       loop: createLoop(),
-      files: disk?.files,
-      crypto: disk?.crypto,
+      files: disk.files,
+      crypto: disk.crypto,
       post(client: string, id: number, kind: 0 | 1 | 2, body: Uint8Array) {
         engine.onAnswer?.(client, { id, kind: KINDS[kind], body });
       },
@@ -65,7 +66,7 @@ export async function openEngine(start: Start, parts: HostParts): Promise<Engine
     }
     return engine;
   } catch (thrown) {
-    await disk?.close();
+    await disk.close();
     throw thrown;
   }
 }

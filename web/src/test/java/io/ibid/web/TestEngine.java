@@ -1,6 +1,8 @@
 package io.ibid.web;
 
 import io.ibid.core.value.Value;
+import io.ibid.web.disk.JvmCrypto;
+import io.ibid.web.disk.ModelFiles;
 import io.ibid.web.engine.TestCalls;
 import io.ibid.web.engine.TestLoop;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -16,7 +18,11 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public TestEngine(Value.Struct options) {
-        engine = new Engine(host.loop(), page.calls(), options);
+        this(options, new ModelFiles());
+    }
+
+    public TestEngine(Value.Struct options, ModelFiles files) {
+        engine = new Engine(host.loop(), page.calls(), files, new JvmCrypto(), options);
     }
 
     @Override

@@ -34,11 +34,32 @@ public final class DiskReserve {
         }
     }
 
-    private record Disk(LongSupplier freeBytes, LongSupplier storeBytes) {}
+    /** Decides whether a write leaves the reserve intact. */
+    public interface Disk {
+        boolean fits(long bytes);
+
+        /** Whether so much is free that writes need no check for a while. */
+        default boolean hasPlenty() {
+            return false;
+        }
+    }
+
+    private record MeasuredDisk(LongSupplier freeBytes, LongSupplier storeBytes) implements Disk {
+        @Override
+        public boolean fits(long bytes) {
+            long leftBytes = freeBytes.getAsLong() - bytes;
+            return leftBytes >= BYTES_MAX || leftBytes >= storeBytes.getAsLong() / 2;
+        }
+
+        @Override
+        public boolean hasPlenty() {
+            return freeBytes.getAsLong() >= PLENTY_BYTES;
+        }
+    }
 
     private final String databaseId;
     private final Clock clock;
-    private volatile Disk disk = new Disk(() -> Long.MAX_VALUE, () -> 0);
+    private volatile Disk disk = new MeasuredDisk(() -> Long.MAX_VALUE, () -> 0);
     private long nextCheckMs = Long.MIN_VALUE;
 
     DiskReserve(String databaseId, Clock clock) {
@@ -48,21 +69,21 @@ public final class DiskReserve {
 
     /** Without this call there is no reserve. */
     public void watch(LongSupplier freeBytes, LongSupplier storeBytes) {
-        disk = new Disk(freeBytes, storeBytes);
+        disk = new MeasuredDisk(freeBytes, storeBytes);
     }
 
-    private boolean fits(long bytes, long freeBytes) {
-        long leftBytes = freeBytes - bytes;
-        return leftBytes >= BYTES_MAX || leftBytes >= disk.storeBytes.getAsLong() / 2;
+    /** For a platform that cannot tell its free space, and allocates the reserve instead. */
+    public void watch(Disk preallocated) {
+        disk = preallocated;
     }
 
     boolean hasRecovered() {
-        return fits(RESUME_BYTES, disk.freeBytes.getAsLong());
+        return disk.fits(RESUME_BYTES);
     }
 
     /** Throws unless so many bytes fit beside the reserve. */
     void require(long bytes) {
-        if (bytes > 0 && !fits(bytes, disk.freeBytes.getAsLong())) {
+        if (bytes > 0 && !disk.fits(bytes)) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND,
                     "cannot add " + bytes + " bytes to the database " + databaseId + ": the disk is full");
@@ -75,13 +96,12 @@ public final class DiskReserve {
         if (nowMs < nextCheckMs) {
             return;
         }
-        long freeBytes = disk.freeBytes.getAsLong();
-        if (freeBytes >= PLENTY_BYTES) {
+        if (disk.hasPlenty()) {
             nextCheckMs = nowMs + UNCHECKED_MS;
             return;
         }
         long bytes = addedBytes(change, isStatement);
-        if (bytes > 0 && (readOnly.admitsRemovals() || !fits(bytes, freeBytes))) {
+        if (bytes > 0 && (readOnly.admitsRemovals() || !disk.fits(bytes))) {
             Reached reached = new Reached(databaseId);
             readOnly.enterReserve(reached);
             throw reached;

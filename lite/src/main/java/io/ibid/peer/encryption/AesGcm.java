@@ -1,5 +1,7 @@
 package io.ibid.peer.encryption;
 
+import static io.ibid.peer.encryption.CipherProvider.TAG_BYTES;
+
 import io.ibid.core.storage.file.FileCipher;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -13,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The platform's AES-256-GCM under one key, with the position as the nonce. Thread-safe. */
 final class AesGcm implements FileCipher {
-    static final int TAG_BYTES = 16;
-
     private static final ThreadLocal<Cipher> OF_THREAD = ThreadLocal.withInitial(AesGcm::newCipher);
 
     /** A provider may keep a buffer of the largest message, so larger ones do not use {@link #opener}. */

@@ -30,12 +30,12 @@ final class CipherWarmUp {
     private static void run() {
         AesGcm cipher = AesGcm.forBlocks(new byte[EncryptionKey.BYTES]);
         byte[] plain = new byte[MESSAGE_BYTES];
-        byte[] sealed = new byte[MESSAGE_BYTES + AesGcm.TAG_BYTES];
+        byte[] sealed = new byte[MESSAGE_BYTES + CipherProvider.TAG_BYTES];
         for (int round = 0; round < ROUNDS; round++) {
             // Varied lengths, or the first real block would leave the compiled paths.
             int length = MESSAGE_BYTES - round % 16;
             cipher.seal(round, plain, length, sealed, 0);
-            cipher.open(round, sealed, 0, length + AesGcm.TAG_BYTES, plain);
+            cipher.open(round, sealed, 0, length + CipherProvider.TAG_BYTES, plain);
         }
     }
 }

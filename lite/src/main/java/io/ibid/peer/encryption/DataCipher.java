@@ -22,26 +22,37 @@ import org.jspecify.annotations.Nullable;
  * context that says where it belongs. No counter is stored, so neither a crash nor a copy of the folder can repeat a nonce.
  */
 public final class DataCipher {
-    public static final DataCipher NONE = new DataCipher(null);
+    public static final DataCipher NONE = new DataCipher(null, null);
 
     private static final int SALT_BYTES = StoreCipher.SALT_BYTES;
 
     /** What sealing adds to a message: the salt before it, and the tag after it. */
-    public static final int OVERHEAD_BYTES = SALT_BYTES + AesGcm.TAG_BYTES;
+    public static final int OVERHEAD_BYTES = SALT_BYTES + CipherProvider.TAG_BYTES;
 
     private static final byte FOR_MESSAGE = 1;
     private static final byte FOR_STORE_FILE = 2;
     private static final byte FOR_NAME_SALT = 3;
     private static final String NAME_CONTEXT = "name";
 
+    private final @Nullable CipherProvider provider;
     private final byte @Nullable [] key;
 
-    DataCipher(byte @Nullable [] key) {
+    DataCipher(@Nullable CipherProvider provider, byte @Nullable [] key) {
+        this.provider = provider;
         this.key = key;
     }
 
     public static DataCipher random() {
-        return new DataCipher(EncryptionKey.randomBytes(EncryptionKey.BYTES));
+        return random(JcaProvider.INSTANCE);
+    }
+
+    public static DataCipher random(CipherProvider provider) {
+        return new DataCipher(provider, provider.randomBytes(EncryptionKey.BYTES));
+    }
+
+    /** Only a cipher that encrypts has one. */
+    public CipherProvider provider() {
+        return Objects.requireNonNull(provider);
     }
 
     public boolean encrypts() {
@@ -52,17 +63,17 @@ public final class DataCipher {
         return Objects.requireNonNull(key);
     }
 
-    private AesGcm messageCipher(byte[] salt, String context) {
-        return AesGcm.forMessage(derive(FOR_MESSAGE, salt, context));
+    private FileCipher messageCipher(byte[] salt, String context) {
+        return provider().forMessage(derive(FOR_MESSAGE, salt, context));
     }
 
     private byte[] derive(byte use, byte[] salt, String context) {
-        return Hkdf.expand(key(), new byte[] {use}, salt, context.getBytes(UTF_8));
+        return Hkdf.expand(provider(), key(), new byte[] {use}, salt, context.getBytes(UTF_8));
     }
 
     /** @param context the message opens only with the same one */
     public byte[] seal(String context, byte[] plain) {
-        return encrypts() ? seal(EncryptionKey.randomBytes(SALT_BYTES), context, plain) : plain;
+        return encrypts() ? seal(provider().randomBytes(SALT_BYTES), context, plain) : plain;
     }
 
     private byte[] seal(byte[] salt, String context, byte[] plain) {
@@ -80,7 +91,7 @@ public final class DataCipher {
             return null;
         }
         byte[] plain = new byte[sealed.length - OVERHEAD_BYTES];
-        AesGcm cipher = messageCipher(Arrays.copyOf(sealed, SALT_BYTES), context);
+        FileCipher cipher = messageCipher(Arrays.copyOf(sealed, SALT_BYTES), context);
         return cipher.open(0, sealed, SALT_BYTES, sealed.length - SALT_BYTES, plain) ? plain : null;
     }
 
@@ -147,12 +158,12 @@ public final class DataCipher {
         return new StoreCipher() {
             @Override
             public byte[] newSalt() {
-                return EncryptionKey.randomBytes(SALT_BYTES);
+                return provider().randomBytes(SALT_BYTES);
             }
 
             @Override
             public FileCipher forFile(String name, byte[] salt) {
-                return AesGcm.forBlocks(derive(FOR_STORE_FILE, salt, name));
+                return provider().forBlocks(derive(FOR_STORE_FILE, salt, name));
             }
         };
     }

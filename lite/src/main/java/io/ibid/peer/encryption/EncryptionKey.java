@@ -6,7 +6,6 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.zip.CRC32;
 import org.jspecify.annotations.Nullable;
@@ -19,23 +18,24 @@ public final class EncryptionKey {
     private static final int SCHEME = 1;
     private static final int HEADER_BYTES = MAGIC.length + 1;
     private static final String CONTEXT = "data key";
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final DataCipher wrapping;
 
     /** @throws IbidException {@code validation/invalid} unless there are 32 bytes */
     public EncryptionKey(byte[] bytes) {
+        this(JcaProvider.INSTANCE, bytes);
+    }
+
+    public EncryptionKey(CipherProvider provider, byte[] bytes) {
         if (bytes.length != BYTES) {
             throw new IbidException(
                     ErrorCode.VALIDATION, "an encryption key needs exactly " + BYTES + " bytes, not " + bytes.length);
         }
-        this.wrapping = new DataCipher(Hkdf.extract(MAGIC, bytes));
+        this.wrapping = new DataCipher(provider, Hkdf.extract(provider, MAGIC, bytes));
     }
 
     public static byte[] randomBytes(int count) {
-        byte[] bytes = new byte[count];
-        RANDOM.nextBytes(bytes);
-        return bytes;
+        return JcaProvider.INSTANCE.randomBytes(count);
     }
 
     /** Returns the magic, the scheme, the sealed data key and a CRC-32, which tells damage from a wrong key. */
@@ -72,7 +72,7 @@ public final class EncryptionKey {
             throw new IbidException(
                     ErrorCode.ENCRYPTION_KEY_INVALID, subject + " is encrypted with another key than the given one");
         }
-        return new DataCipher(dataKey);
+        return new DataCipher(wrapping.provider(), dataKey);
     }
 
     private static int checksum(byte[] wrapped) {

@@ -34,7 +34,7 @@ final class DataCipherTest {
     }
 
     private static String hkdf(byte[] salt, byte[] secret, byte[] info) {
-        return HEX.formatHex(Hkdf.expand(Hkdf.extract(salt, secret), info));
+        return HEX.formatHex(Hkdf.expand(JcaProvider.INSTANCE, Hkdf.extract(JcaProvider.INSTANCE, salt, secret), info));
     }
 
     @Test
@@ -83,7 +83,7 @@ final class DataCipherTest {
     void a_block_opens_only_at_its_place() {
         StoreCipher store = cipher.forStore();
         byte[] salt = store.newSalt();
-        byte[] block = new byte[3 + 20 + AesGcm.TAG_BYTES];
+        byte[] block = new byte[3 + 20 + CipherProvider.TAG_BYTES];
         store.forFile("a", salt).seal(7, counting(0, 30), 20, block, 3);
         byte[] plain = new byte[20];
         assertThat(store.forFile("a", salt).open(8, block, 3, 36, plain)).isFalse();

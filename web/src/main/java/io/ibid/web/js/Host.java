@@ -11,4 +11,10 @@ public interface Host extends JSObject {
 
     @JSProperty
     LoopBinding.JsLoop getLoop();
+
+    @JSProperty
+    JsFiles.Host getFiles();
+
+    @JSProperty
+    JsCrypto.Host getCrypto();
 }

@@ -22,11 +22,14 @@ public final class Main {
     @JSExport
     public static @Nullable Uint8Array open(Host host, Uint8Array optionsCbor) {
         Loop loop = LoopBinding.start(host.getLoop());
-        Calls calls =
-                new Calls((client, id, kind, cbor) -> host.post(client, (double) id, kind.ordinal(), JsBytes.toJs(cbor)));
+        Calls calls = new Calls(
+                (client, id, kind, cbor) -> host.post(client, (double) id, kind.ordinal(), JsBytes.toJs(cbor)));
         try {
             Value.Struct options = (Value.Struct) Cbor.decodeAny(JsBytes.toJava(optionsCbor));
-            running = new Running(loop, calls, new Engine(loop, calls, options));
+            running = new Running(
+                    loop,
+                    calls,
+                    new Engine(loop, calls, new JsFiles(host.getFiles()), new JsCrypto(host.getCrypto()), options));
             return null;
         } catch (RuntimeException | Error e) {
             loop.close();

@@ -18,6 +18,7 @@ public final class Damage {
 
     /** @param fault such as "the file CURRENT is missing" */
     public static IbidException atOpening(Object store, String fault) {
-        return new IbidException(ErrorCode.STORE_CORRUPT, "cannot open the store " + store + ": " + fault + REMEDY);
+        String remedy = store instanceof Folder folder ? folder.remedy() : REMEDY;
+        return new IbidException(ErrorCode.STORE_CORRUPT, "cannot open the store " + store + ": " + fault + remedy);
     }
 }

@@ -25,4 +25,9 @@ public interface Folder {
 
     /** How many more bytes the files may take. */
     long freeBytes();
+
+    /** Ends each error about a damaged file in this folder. */
+    default String remedy() {
+        return Damage.REMEDY;
+    }
 }

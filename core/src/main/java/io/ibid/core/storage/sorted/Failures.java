@@ -2,7 +2,6 @@ package io.ibid.core.storage.sorted;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.core.storage.file.Damage;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
@@ -17,7 +16,7 @@ final class Failures {
     static IbidException damaged(Folder folder, String file, String fault) {
         return new IbidException(
                 ErrorCode.STORE_CORRUPT,
-                "cannot read the store " + folder + ": the file " + file + " " + fault + Damage.REMEDY);
+                "cannot read the store " + folder + ": the file " + file + " " + fault + folder.remedy());
     }
 
     /** @param action an infinitive, such as "write to" */

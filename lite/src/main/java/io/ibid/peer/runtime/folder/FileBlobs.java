@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Attachment content as one file per blob: {@code NAME} when it is finished, {@code NAME.fetch} while it is put together in any order,
  * {@code NUMBER.part} while it is written from its beginning. Any thread.
  */
-final class FileBlobs implements FolderBlobs {
+final class FileBlobs implements BlobFiles {
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,128}");
     private static final String PARTIAL = ".fetch";
 
@@ -49,6 +49,11 @@ final class FileBlobs implements FolderBlobs {
         }
     }
 
+    @Override
+    public String describe(String name) {
+        return file(name).toString();
+    }
+
     Path file(String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException("invalid blob name \"" + name + "\"");
@@ -61,7 +66,7 @@ final class FileBlobs implements FolderBlobs {
     }
 
     @Override
-    public FileWriting append() {
+    public NewFile append() {
         FileTree.create(directory);
         Path part = directory.resolve(PARTS.incrementAndGet() + ".part");
         try {
@@ -184,7 +189,7 @@ final class FileBlobs implements FolderBlobs {
         }
     }
 
-    final class FileWriting implements Writing {
+    private final class FileWriting implements NewFile {
         private final Path part;
         private final FileChannel channel;
         private long length;
@@ -200,7 +205,8 @@ final class FileBlobs implements FolderBlobs {
             length += count;
         }
 
-        void writeAt(long position, byte[] bytes, int offset, int count) {
+        @Override
+        public void writeAt(long position, byte[] bytes, int offset, int count) {
             try {
                 FileBlobs.write(channel, position, bytes, offset, count);
             } catch (IOException e) {

@@ -5,23 +5,29 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.peer.engine.StoreEngine;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Disposable storage that comes into being at its first use: most databases never stage more than memory takes, and opening a second
  * store would double the time and memory of a start. Any thread.
  */
-final class ScratchStorage implements Storage {
-    private final Path directory;
-    private final StoreEngine engine;
+public final class ScratchStorage implements Storage {
+    private final Supplier<Storage> create;
+    private final Runnable delete;
     private @Nullable Storage storage;
     private boolean closed;
 
     /** Deletes what a killed process has left there. */
     ScratchStorage(Path directory, StoreEngine engine) {
-        this.engine = engine;
-        this.directory = directory;
-        FileTree.delete(directory);
+        this(() -> engine.scratch(directory), () -> FileTree.delete(directory));
+        delete.run();
+    }
+
+    /** @param delete removes the files of the closed storage */
+    public ScratchStorage(Supplier<Storage> create, Runnable delete) {
+        this.create = create;
+        this.delete = delete;
     }
 
     private synchronized Storage storage() {
@@ -30,7 +36,7 @@ final class ScratchStorage implements Storage {
         }
         Storage opened = storage;
         if (opened == null) {
-            opened = engine.scratch(directory);
+            opened = create.get();
             storage = opened;
         }
         return opened;
@@ -62,7 +68,7 @@ final class ScratchStorage implements Storage {
         if (storage != null) {
             storage.close();
             storage = null;
-            FileTree.delete(directory);
+            delete.run();
         }
     }
 }

@@ -6,7 +6,6 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Sha256;
 import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.encryption.EncryptionKey;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A file is a header and one message for each chunk of 64 KiB. A chunk is bound to its number and to the file's id, and the header binds that
  * id to the name, which a new attachment has only at its end. A download knows its name from the start, and uses a hash of it as the id.
  */
-final class SealedBlobs implements FolderBlobs {
+public final class SealedBlobs implements FolderBlobs {
     /** That of a download, which writes whole chunks in any order. */
     static final int CHUNK_BYTES = 64 << 10;
 
@@ -29,10 +28,10 @@ final class SealedBlobs implements FolderBlobs {
     private static final int HEADER_BYTES = ID_BYTES + DataCipher.OVERHEAD_BYTES;
     private static final int SLOT_BYTES = CHUNK_BYTES + DataCipher.OVERHEAD_BYTES;
 
-    private final FileBlobs files;
+    private final BlobFiles files;
     private final DataCipher cipher;
 
-    SealedBlobs(FileBlobs files, DataCipher cipher) {
+    public SealedBlobs(BlobFiles files, DataCipher cipher) {
         this.files = files;
         this.cipher = cipher;
     }
@@ -123,7 +122,7 @@ final class SealedBlobs implements FolderBlobs {
         if (plain == null) {
             throw new IbidException(
                     ErrorCode.STORE_CORRUPT,
-                    "the file " + files.file(cipher.sealName(name)) + " of the attachment " + name
+                    "the file " + files.describe(cipher.sealName(name)) + " of the attachment " + name
                             + " is damaged or was altered after offset " + position);
         }
         return plain;
@@ -199,12 +198,12 @@ final class SealedBlobs implements FolderBlobs {
     }
 
     private final class SealedWriting implements Writing {
-        private final FileBlobs.FileWriting file;
-        private final byte[] id = EncryptionKey.randomBytes(ID_BYTES);
+        private final BlobFiles.NewFile file;
+        private final byte[] id = cipher.provider().randomBytes(ID_BYTES);
         private final ByteArrayOutputStream chunk = new ByteArrayOutputStream(CHUNK_BYTES);
         private long chunks;
 
-        SealedWriting(FileBlobs.FileWriting file) {
+        SealedWriting(BlobFiles.NewFile file) {
             this.file = file;
         }
 

@@ -1,0 +1,39 @@
+import type { Connection } from './connection.ts';
+
+export interface StorageStatus {
+  /** `memory` in a browser without OPFS, such as a private window of Firefox. Data that has not synced is then lost with the tab. */
+  kind: 'opfs' | 'files' | 'memory';
+  /** False if the browser may delete the database when it runs short of space. */
+  isPersistent: boolean;
+  /** What the database takes of the disk or the quota, with the space that it reserves for `EVICT`. */
+  usedBytes: number;
+  /** The part for documents, indexes and small attachments. */
+  storeBytes: number;
+  /** The part for all other attachments. */
+  attachmentBytes: number;
+}
+
+/** Where a database keeps its data. */
+export class DittoStorage {
+  readonly #connection: Connection;
+
+  /** @internal */
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  async status(): Promise<StorageStatus> {
+    const status = await this.#connection.request<Omit<StorageStatus, 'isPersistent'>>('storage.status');
+    const isPersistent = status.kind === 'opfs' ? await navigator.storage.persisted?.() : status.kind === 'files';
+    return { ...status, isPersistent: isPersistent === true };
+  }
+
+  /**
+   * Asks the browser never to delete the site's data by itself, and resolves to whether the database is persistent now. Firefox asks the user
+   * first. Only a page can ask, not a worker.
+   */
+  async persist(): Promise<boolean> {
+    const { kind, isPersistent } = await this.status();
+    return isPersistent || (kind === 'opfs' && (await navigator.storage.persist?.()) === true);
+  }
+}

@@ -1,0 +1,80 @@
+import { DittoError, messageOf } from '../errors.ts';
+import { browserCrypto } from './crypto-browser.ts';
+import { closeAll, type Disk, FILE_NAMES, type Handle, HostFiles, isNoSpace } from './files.ts';
+import { MemoryFile } from './memory-file.ts';
+
+/** The browser releases the handles of a dead worker a moment after its Web Lock. */
+const RETRY_MS = 10;
+const RETRIES = 3_000;
+
+type OpfsFile = FileSystemFileHandle & { createSyncAccessHandle(): Promise<Handle> };
+
+/** Opens a database's files in the OPFS folder `ibid/DIRECTORY`, or in memory if the browser offers no OPFS. */
+export async function openDisk(directory: string): Promise<Disk> {
+  const handles: Handle[] = [];
+  try {
+    const root = await opfsRoot();
+    if (root) {
+      const parent = await root.getDirectoryHandle('ibid', { create: true });
+      const folder = await parent.getDirectoryHandle(folderName(directory), { create: true });
+      for (const name of FILE_NAMES) {
+        handles.push(await acquire((await folder.getFileHandle(name, { create: true })) as OpfsFile));
+      }
+    } else {
+      handles.push(...FILE_NAMES.map(() => new MemoryFile()));
+    }
+    const files = new HostFiles(root ? 'opfs' : 'memory', directory, handles);
+    return { files, crypto: browserCrypto, close: async () => closeAll(handles) };
+  } catch (error) {
+    closeAll(handles);
+    throw openingError(directory, error);
+  }
+}
+
+/** Different directories get different names, as they have different Web Locks. */
+function folderName(directory: string): string {
+  return encodeURIComponent(directory).replace(/^\./, '%2E');
+}
+
+async function opfsRoot(): Promise<FileSystemDirectoryHandle | undefined> {
+  if (!navigator.storage?.getDirectory || !('FileSystemSyncAccessHandle' in globalThis)) return undefined;
+  try {
+    return await navigator.storage.getDirectory();
+  } catch (error) {
+    // Private windows and blocked site data. Any other failure may pass, and must not hide the stored database.
+    if (['SecurityError', 'UnknownError', 'NotSupportedError'].includes((error as Error).name)) return undefined;
+    throw error;
+  }
+}
+
+/** WebKit uses the second name. */
+function isHeld(error: unknown): boolean {
+  return ['NoModificationAllowedError', 'InvalidStateError'].includes((error as Error).name);
+}
+
+async function acquire(file: OpfsFile): Promise<Handle> {
+  for (let retries = 0; ; retries++) {
+    try {
+      return await file.createSyncAccessHandle();
+    } catch (error) {
+      if (!isHeld(error) || retries === RETRIES) throw error;
+    }
+    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+  }
+}
+
+function openingError(directory: string, cause: unknown): DittoError {
+  const subject = `cannot open the database in ${directory}`;
+  if (isHeld(cause)) {
+    return new DittoError(
+      'store/persistence-directory-locked',
+      `${subject}: a tab that does not respond holds its files; close that tab`,
+      { cause },
+    );
+  }
+  return new DittoError(
+    'store/backend',
+    `${subject}: ${isNoSpace(cause) ? 'the disk is full: ' : ''}${messageOf(cause)}`,
+    { cause },
+  );
+}

@@ -1,0 +1,138 @@
+import { messageOf } from '../errors.ts';
+import type { HostCrypto } from './crypto.ts';
+
+/** Java's `Volume` keeps a whole database in these files. */
+export const FILE_NAMES = ['ibid_pages', 'ibid_catalog-a', 'ibid_catalog-b'];
+
+/** The parts of the host that store a database. */
+export interface Disk {
+  files: HostFiles;
+  crypto: HostCrypto;
+  /** Closes the files and unlocks them, once the engine has closed or has failed to open. */
+  close(): Promise<void>;
+}
+
+/** An open file, in the shape of OPFS's `FileSystemSyncAccessHandle`. A `truncate` that extends the file must allocate the space. */
+export interface Handle {
+  getSize(): number;
+  truncate(length: number): void;
+  read(into: Uint8Array, options: { at: number }): number;
+  write(from: Uint8Array, options: { at: number }): number;
+  flush(): void;
+  close(): void;
+}
+
+/** Tells a folder from its copies, as Java's `Residence`. */
+export interface Residence {
+  isAt(mark: string): boolean;
+  mark(): string;
+  settle(mark: string): void;
+}
+
+const UNKNOWN_RESIDENCE: Residence = { isAt: () => true, mark: () => '', settle() {} };
+const FAILED = -1;
+
+export function isNoSpace(error: unknown): boolean {
+  const { name, code } = error as { name?: string; code?: unknown };
+  return name === 'QuotaExceededError' || code === 'ENOSPC' || code === 'EDQUOT' || code === 'EFBIG';
+}
+
+/** The part `files` of the host, as Java's `JsFiles` calls it. A method that fails returns -1 or null, and sets `error`. */
+export class HostFiles {
+  readonly kind: 'opfs' | 'files' | 'memory';
+  readonly path: string;
+  error = '';
+  readonly #handles: Handle[];
+  readonly #residence: Residence;
+  #buffer = new Uint8Array(0);
+
+  constructor(kind: HostFiles['kind'], path: string, handles: Handle[], residence = UNKNOWN_RESIDENCE) {
+    this.kind = kind;
+    this.path = path;
+    this.#handles = handles;
+    this.#residence = residence;
+  }
+
+  indexOf(name: string): number {
+    return FILE_NAMES.indexOf(name);
+  }
+
+  length(file: number): number {
+    return this.#attempt(() => this.#handle(file).getSize()) ?? FAILED;
+  }
+
+  /** Returns 0 if there is no space. */
+  resize(file: number, length: number): number {
+    return this.#attempt(() => Number(tryToResize(this.#handle(file), length))) ?? FAILED;
+  }
+
+  read(file: number, position: number, length: number): Uint8Array | null {
+    if (this.#buffer.length < length) this.#buffer = new Uint8Array(length);
+    return this.#attempt(() => this.#transfer('read', file, position, this.#buffer.subarray(0, length)));
+  }
+
+  write(file: number, position: number, bytes: Uint8Array): number {
+    return this.#status(() => this.#transfer('write', file, position, bytes));
+  }
+
+  flush(file: number): number {
+    return this.#status(() => this.#handle(file).flush());
+  }
+
+  isAt(mark: string): boolean {
+    return this.#attempt(() => this.#residence.isAt(mark)) ?? false;
+  }
+
+  mark(): string | null {
+    return this.#attempt(() => this.#residence.mark());
+  }
+
+  settle(mark: string): number {
+    return this.#status(() => this.#residence.settle(mark));
+  }
+
+  #handle(file: number): Handle {
+    const handle = this.#handles[file];
+    if (!handle) throw new Error('the database is closed');
+    return handle;
+  }
+
+  #transfer(direction: 'read' | 'write', file: number, position: number, bytes: Uint8Array): Uint8Array {
+    for (let done = 0; done < bytes.length; ) {
+      const count = this.#handle(file)[direction](bytes.subarray(done), { at: position + done });
+      if (count <= 0 || count > bytes.length - done) {
+        throw new Error(`cannot ${direction} the file ${FILE_NAMES[file]} at offset ${position + done}`);
+      }
+      done += count;
+    }
+    return bytes;
+  }
+
+  #status(operation: () => unknown): number {
+    return this.#attempt(operation) === null ? FAILED : 0;
+  }
+
+  #attempt<T>(operation: () => T): T | null {
+    try {
+      return operation();
+    } catch (error) {
+      this.error = (isNoSpace(error) ? 'the disk is full: ' : '') + messageOf(error);
+      return null;
+    }
+  }
+}
+
+function tryToResize(handle: Handle, length: number): boolean {
+  try {
+    handle.truncate(length);
+    return true;
+  } catch (error) {
+    if (isNoSpace(error)) return false;
+    throw error;
+  }
+}
+
+/** Empties the array, so that no closed handle is used again. */
+export function closeAll(handles: Handle[]): void {
+  for (const handle of handles.splice(0)) handle.close();
+}

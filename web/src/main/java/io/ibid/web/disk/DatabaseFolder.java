@@ -1,0 +1,205 @@
+package io.ibid.web.disk;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ibid.core.database.DiskReserve;
+import io.ibid.core.env.Blobs;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryBudget;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.sorted.SortedStorage;
+import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.core.store.Store;
+import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.runtime.folder.ScratchStorage;
+import io.ibid.peer.runtime.folder.SealedBlobs;
+import io.ibid.peer.transport.login.LoginStore;
+import io.ibid.web.engine.Calls;
+import java.io.IOException;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** The open folder of one database: its stores, attachments, device key and logins. */
+public final class DatabaseFolder implements AutoCloseable {
+    private static final Logger LOG = Logs.of(DatabaseFolder.class);
+
+    /** Ends each error about damage. */
+    static final String REMEDY =
+            "; restore the folder from a copy, or delete it (in a browser: clear the site's data) and sync again";
+
+    private static final String STORE = "store/";
+    private static final String DEVICE_KEY = "device_key";
+
+    /** A reload does not close the database, so the next page replays up to this much of the journal. */
+    private static final long MEMTABLE_BYTES = 4 << 20;
+
+    private final HostFiles files;
+    private final HostCrypto crypto;
+    private final VolumeSpace space;
+    private final Volume volume;
+    private final SmallFile idFile;
+    private final SmallFile keyFile;
+    private final DataCipher cipher;
+    private final DeviceKey deviceKey;
+    private final StoreIdentity identity;
+    private final MemoryAccounts memory;
+    private final Storage durable;
+    private final Storage scratch;
+    private final VolumeBlobs blobFiles;
+    private boolean isClosed;
+
+    /**
+     * Opens the database, or creates it.
+     *
+     * @throws IbidException {@code encryption/…}, {@code store/format}, {@code store/corrupt} or {@code store/backend}
+     */
+    public DatabaseFolder(
+            HostFiles files,
+            HostCrypto crypto,
+            String databaseId,
+            byte @Nullable [] encryptionKey,
+            Timers timers,
+            MemoryBudget budget) {
+        this.files = files;
+        this.crypto = crypto;
+        try {
+            space = new VolumeSpace(files, timers);
+            volume = space.volume;
+            idFile = new SmallFile(volume, "database_id", DataCipher.NONE);
+            keyFile = new SmallFile(volume, "ibid_encryption", DataCipher.NONE);
+            if (!idFile.exists()) {
+                create(databaseId, encryptionKey);
+            }
+            cipher = unlock(databaseId, encryptionKey);
+            deviceKey = new DeviceKey(crypto, new SmallFile(volume, DEVICE_KEY, cipher).require());
+        } catch (IOException e) {
+            throw Failures.of("open the database", files.path(), e);
+        }
+        identity = new StoreIdentity(databaseId, deviceKey.compressedPoint(), files.residence());
+        Supplier<StoreOptions> options = () ->
+                new StoreOptions(cipher.forStore(), timers::after, MEMTABLE_BYTES, budget.newStoreAccount(), LOG::warn);
+        VolumeFolder scratchFolder = new VolumeFolder(volume, "scratch/");
+        scratchFolder.clear();
+        scratch = new ScratchStorage(() -> SortedStorage.scratch(scratchFolder, options.get()), scratchFolder::clear);
+        Storage sorted = SortedStorage.open(new VolumeFolder(volume, STORE), options.get());
+        memory = budget.openAccounts();
+        durable = Store.cached(sorted, memory);
+        blobFiles = new VolumeBlobs(space, timers);
+        space.start(sorted::sizeBytes);
+        if (files.kind().equals("memory")) {
+            LOG.warn(
+                    "This page has no access to OPFS, so the database {} is in memory. What has not synced is lost with the tab",
+                    databaseId);
+        }
+    }
+
+    private void create(String databaseId, byte @Nullable [] encryptionKey) throws IOException {
+        DataCipher created = DataCipher.NONE;
+        if (encryptionKey != null) {
+            created = DataCipher.random(crypto);
+            keyFile.replace(new EncryptionKey(crypto, encryptionKey).wrap(created));
+        }
+        new SmallFile(volume, DEVICE_KEY, created).replace(DeviceKey.generate(crypto));
+        idFile.replace(databaseId.getBytes(UTF_8));
+        volume.commit();
+    }
+
+    private DataCipher unlock(String databaseId, byte @Nullable [] encryptionKey) throws IOException {
+        String found = new String(idFile.require(), UTF_8);
+        if (!found.equals(databaseId)) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND,
+                    files.path() + " holds the database \"" + found + "\", not \"" + databaseId + "\"");
+        }
+        String subject = "the database in " + files.path();
+        if (encryptionKey == null) {
+            if (keyFile.exists()) {
+                throw new IbidException(
+                        ErrorCode.ENCRYPTION_KEY_REQUIRED,
+                        subject + " is encrypted; set the encryptionKey of its DittoConfig");
+            }
+            return DataCipher.NONE;
+        }
+        if (!keyFile.exists()) {
+            throw new IbidException(
+                    ErrorCode.ENCRYPTION_KEY_UNEXPECTED,
+                    subject
+                            + " is not encrypted, but an encryption key was given; omit the key, or use another persistenceDirectory");
+        }
+        byte[] wrapped = keyFile.read();
+        return new EncryptionKey(crypto, encryptionKey).unwrap(wrapped == null ? new byte[0] : wrapped, subject);
+    }
+
+    /** Lets the database reject writes that would take the space that removals need. */
+    public void watch(DiskReserve reserve) {
+        reserve.watch(space);
+    }
+
+    public Storage durable() {
+        return durable;
+    }
+
+    public Storage scratch() {
+        return scratch;
+    }
+
+    public Blobs blobs() {
+        return cipher.encrypts() ? new SealedBlobs(blobFiles, cipher) : blobFiles;
+    }
+
+    public MemoryAccounts memory() {
+        return memory;
+    }
+
+    public StoreIdentity identity() {
+        return identity;
+    }
+
+    public DeviceKey deviceKey() {
+        return deviceKey;
+    }
+
+    public LoginStore logins() {
+        return new VolumeLogins(new SmallFile(volume, "logins", cipher));
+    }
+
+    public void register(Calls calls) {
+        calls.register(
+                "storage.status",
+                call -> call.reply(Value.Struct.builder()
+                        .put("kind", Value.of(files.kind()))
+                        .put("usedBytes", Value.of(usedBytes()))
+                        .put("storeBytes", Value.of(new VolumeFolder(volume, STORE).sizeBytes()))
+                        .put("attachmentBytes", Value.of(new VolumeFolder(volume, VolumeBlobs.PREFIX).sizeBytes()))
+                        .build()));
+    }
+
+    /** What the contents take of the disk or the quota, with the reserve. */
+    public long usedBytes() {
+        return Pages.offset(volume.pages.count());
+    }
+
+    /** Idempotent. The database must be closed. */
+    @Override
+    public void close() {
+        if (isClosed) {
+            return;
+        }
+        isClosed = true;
+        blobFiles.stop();
+        space.stop();
+        try (memory;
+                durable) {
+            scratch.close();
+        }
+        space.finish();
+    }
+}

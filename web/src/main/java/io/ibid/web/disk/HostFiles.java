@@ -1,0 +1,21 @@
+package io.ibid.web.disk;
+
+import io.ibid.core.store.image.Residence;
+
+/** The files of one database, which the host has created, locked and opened. The host also closes them. */
+public interface HostFiles {
+    String PAGES = "ibid_pages";
+    String CATALOG_A = "ibid_catalog-a";
+    String CATALOG_B = "ibid_catalog-b";
+
+    /** @param name one of the three constants */
+    HostFile file(String name);
+
+    /** Names the folder in errors. */
+    String path();
+
+    /** {@code opfs}, {@code files} or {@code memory}. */
+    String kind();
+
+    Residence residence();
+}

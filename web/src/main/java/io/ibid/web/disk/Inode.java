@@ -1,0 +1,71 @@
+package io.ibid.web.disk;
+
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+
+/** The content of one file in a {@link Volume}: a length and a list of pages. It lives while it has a name or is open. */
+final class Inode {
+    /** Null for a temporary or a deleted file. */
+    @Nullable
+    String name;
+
+    /** Whether the catalog may list its pages. */
+    boolean wasNamed;
+
+    int openCount;
+
+    /** Whether a flush has failed since its last force, and may have dropped its writes. */
+    boolean isSuspect;
+
+    long length;
+
+    /** After a failed write there may be more than the length needs. */
+    int pageCount;
+
+    int[] pages = new int[1];
+
+    void add(int page) {
+        if (pageCount == pages.length) {
+            pages = Arrays.copyOf(pages, 2 * pageCount);
+        }
+        pages[pageCount++] = page;
+    }
+
+    /** How many of the pages from {@code index} to before {@code end} follow each other without a gap. */
+    int runAt(int index, int end) {
+        int run = 1;
+        while (index + run < end && pages[index + run] == pages[index] + run) {
+            run++;
+        }
+        return run;
+    }
+
+    /** Writes the length, and the first page and the size of each run. */
+    void encode(ByteWriter out) {
+        out.varint(length);
+        int end = Pages.covering(length);
+        for (int index = 0; index < end; ) {
+            int run = runAt(index, end);
+            out.varint(pages[index]).varint(run);
+            index += run;
+        }
+    }
+
+    static Inode decode(String name, ByteReader in) {
+        Inode inode = new Inode();
+        inode.name = name;
+        inode.wasNamed = true;
+        inode.length = in.varint();
+        int end = Pages.covering(inode.length);
+        while (inode.pageCount < end) {
+            int first = in.varint(Integer.MAX_VALUE - end);
+            int run = in.varint(end - inode.pageCount);
+            for (int i = 0; i < run; i++) {
+                inode.add(first + i);
+            }
+        }
+        return inode;
+    }
+}

@@ -1,0 +1,280 @@
+package io.ibid.web.disk;
+
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Any number of named files within three files of the host. OPFS creates, opens and deletes files only asynchronously, and cannot make a name
+ * durable. Here these operations are synchronous, and opening takes three handles however much is stored.
+ *
+ * <p>Contents lie in {@link Pages}, and the {@link Catalog} lists the pages of each name. Two rules make a power cut safe:
+ *
+ * <ol>
+ *   <li>Pages are flushed before the catalog lists them.
+ *   <li>A page is reused only after the catalog has durably stopped listing it.
+ * </ol>
+ *
+ * Overwriting a file, as the journal does for a commit, leaves the catalog alone and so takes a single flush.
+ */
+final class Volume {
+    private static final int DELETED = 0;
+    private static final int PRESENT = 1;
+
+    final String path;
+    final Pages pages;
+    private final Catalog catalog;
+    private final Runnable onRelease;
+    private final Map<String, Inode> named = new LinkedHashMap<>();
+    private final Set<Inode> inodes = new LinkedHashSet<>();
+    private final Set<Inode> unflushed = new LinkedHashSet<>();
+    private final Set<String> uncommitted = new LinkedHashSet<>();
+
+    /** The pages that the next commit frees. */
+    private final List<Integer> retired = new ArrayList<>();
+
+    /** @param onRelease runs when a file has left pages behind */
+    Volume(HostFiles files, Runnable onRelease) throws IOException {
+        this.onRelease = onRelease;
+        path = files.path();
+        pages = new Pages(files.file(HostFiles.PAGES));
+        catalog = new Catalog(files, () -> encode(named.keySet()));
+        catalog.read(pages.count() > 0).forEach(this::apply);
+        inodes.addAll(named.values());
+        findFreePages();
+        flush(); // what a killed process has overwritten
+        catalog.repair();
+    }
+
+    private void apply(ByteReader changes) {
+        while (changes.remaining() > 0) {
+            String name = changes.text();
+            if (changes.u8() == DELETED) {
+                named.remove(name);
+            } else {
+                named.put(name, Inode.decode(name, changes));
+            }
+        }
+    }
+
+    private byte[] encode(Set<String> names) {
+        ByteWriter out = new ByteWriter();
+        for (String name : names) {
+            Inode inode = named.get(name);
+            out.text(name).u8(inode == null ? DELETED : PRESENT);
+            if (inode != null) {
+                inode.encode(out);
+            }
+        }
+        return out.toByteArray();
+    }
+
+    private void findFreePages() {
+        boolean[] isUsed = new boolean[pages.count()];
+        for (Inode inode : inodes) {
+            for (int i = 0; i < inode.pageCount; i++) {
+                if (inode.pages[i] >= isUsed.length) {
+                    throw Failures.damaged(path, "the file " + HostFiles.PAGES + " is truncated or missing");
+                }
+                isUsed[inode.pages[i]] = true;
+            }
+        }
+        for (int page = 0; page < isUsed.length; page++) {
+            if (!isUsed[page]) {
+                pages.release(page);
+            }
+        }
+    }
+
+    /** The names that have the prefix, without it. */
+    List<String> names(String prefix) {
+        List<String> names = new ArrayList<>();
+        for (String name : named.keySet()) {
+            if (name.startsWith(prefix)) {
+                names.add(name.substring(prefix.length()));
+            }
+        }
+        return names;
+    }
+
+    /** Negative if there is no such file. */
+    long length(String name) {
+        Inode inode = named.get(name);
+        return inode == null ? -1 : inode.length;
+    }
+
+    /** Creates the file if it is absent. */
+    VolumeFile open(String name) {
+        Inode inode = named.get(name);
+        if (inode != null) {
+            return new VolumeFile(this, inode);
+        }
+        VolumeFile file = createTemporary();
+        rename(file, name);
+        return file;
+    }
+
+    /** The file ends when it is closed or the process dies, unless it gets a name. */
+    VolumeFile createTemporary() {
+        Inode inode = new Inode();
+        inodes.add(inode);
+        return new VolumeFile(this, inode);
+    }
+
+    /** Atomically replaces the file that has the name. */
+    void rename(VolumeFile file, String name) {
+        Inode inode = file.inode;
+        if (inode.name != null) {
+            delete(inode.name);
+        }
+        delete(name);
+        inode.name = name;
+        inode.wasNamed = true;
+        named.put(name, inode);
+        uncommitted.add(name);
+    }
+
+    void delete(String name) {
+        Inode inode = named.remove(name);
+        if (inode != null) {
+            uncommitted.add(name);
+            inode.name = null;
+            releaseIfUnused(inode);
+        }
+    }
+
+    void releaseIfUnused(Inode inode) {
+        if (inode.name == null && inode.openCount == 0) {
+            inodes.remove(inode);
+            unflushed.remove(inode);
+            for (int i = 0; i < inode.pageCount; i++) {
+                release(inode, inode.pages[i]);
+            }
+            onRelease.run();
+        }
+    }
+
+    private void release(Inode owner, int page) {
+        if (owner.wasNamed) {
+            retired.add(page);
+        } else {
+            pages.release(page);
+        }
+    }
+
+    void onWrite(Inode inode) {
+        unflushed.add(inode);
+    }
+
+    void onChanged(Inode inode) {
+        if (inode.name != null) {
+            uncommitted.add(inode.name);
+        }
+    }
+
+    /** Makes the file's content durable, and its name too. */
+    void force(Inode inode) throws IOException {
+        try {
+            if (inode.isSuspect) {
+                throw new IOException("an earlier fsync failed");
+            }
+            if (inode.name != null && uncommitted.contains(inode.name)) {
+                commit();
+            } else if (unflushed.contains(inode)) {
+                flush();
+            }
+        } finally {
+            inode.isSuspect = false;
+        }
+    }
+
+    /** The host reports a failed flush only once, but it concerns every file that was written. */
+    void flush() throws IOException {
+        try {
+            pages.file.flush();
+        } catch (IOException e) {
+            unflushed.forEach(inode -> inode.isSuspect = true);
+            throw e;
+        } finally {
+            unflushed.clear();
+        }
+    }
+
+    /** Makes all names and lengths durable, atomically. */
+    void commit() throws IOException {
+        if (!uncommitted.isEmpty()) {
+            if (!unflushed.isEmpty()) {
+                flush();
+            }
+            catalog.write(encode(uncommitted));
+            uncommitted.clear();
+        }
+        retired.forEach(pages::release);
+        retired.clear();
+    }
+
+    /** Makes so many pages free, or returns false. */
+    boolean reservePages(int count) throws IOException {
+        if (count > pages.freeCount() && !retired.isEmpty()) {
+            commit();
+        }
+        return pages.reserve(count);
+    }
+
+    /** Takes the space for so many more bytes from the host, or returns false. */
+    boolean reserve(long bytes) throws IOException {
+        return catalog.reserve() && pages.reserve(Pages.covering(bytes) - retired.size());
+    }
+
+    /** A browser does not reveal its quota, so space counts as unlimited until the host refuses some. */
+    long freeBytes() {
+        try {
+            return pages.canGrow() ? Long.MAX_VALUE / 4 : Pages.offset(pages.freeCount() + retired.size());
+        } catch (IOException unusable) {
+            return 0;
+        }
+    }
+
+    private record Move(Inode inode, int index, int target) {}
+
+    /** Moves some pages from the end into the gaps. */
+    void compact(int pagesMax) throws IOException {
+        commit();
+        int limit = pages.usedCount();
+        List<Move> moves = new ArrayList<>();
+        for (Inode inode : inodes) {
+            for (int i = 0; i < inode.pageCount && moves.size() < pagesMax; i++) {
+                if (inode.pages[i] >= limit) {
+                    moves.add(new Move(inode, i, pages.allocate()));
+                }
+            }
+        }
+        copy(moves);
+        for (Move move : moves) {
+            release(move.inode, move.inode.pages[move.index]);
+            move.inode.pages[move.index] = move.target;
+            onChanged(move.inode);
+        }
+        commit();
+    }
+
+    private void copy(List<Move> moves) throws IOException {
+        byte[] content = new byte[Pages.BYTES];
+        try {
+            for (Move move : moves) {
+                pages.file.read(Pages.offset(move.inode.pages[move.index]), content, 0, Pages.BYTES);
+                pages.file.write(Pages.offset(move.target), content, 0, Pages.BYTES);
+            }
+            flush();
+        } catch (IOException e) {
+            moves.forEach(move -> pages.release(move.target));
+            throw e;
+        }
+    }
+}
