@@ -466,5 +466,10 @@
       <activation><jdk>[23,)</jdk></activation>
       <properties><ibid.unsafe>--sun-misc-unsafe-memory-access=allow</ibid.unsafe></properties>
     </profile>
+    <profile>
+      <!-- ./ibid package builds the Wasm of the npm package with this. -->
+      <id>npm</id>
+      <modules><module>web</module></modules>
+    </profile>
   </profiles>
 </project>

@@ -6,6 +6,7 @@
 # The parts of --long: a name, a pattern for the path of a test's source, and a description. A test belongs to the first part that
 # matches, and the last part matches all.
 long_parts='
+web         ^web/                             the npm package in Chromium, Firefox and Node, and the Wasm against the JVM
 storms      /FreshStormsTest                  5,000 simulated storms from a random seed, which is printed
 seeds       /SimulationRunTest                10,000 simulation runs with fixed seeds
 fuzz        JazzerTest                        Jazzer on the parsers that face the network, 30 s each
@@ -196,6 +197,7 @@ print_missing_programs() {
     case $program in
       weed) echo "Tests were skipped for lack of weed. Install SeaweedFS: micromamba install --channel conda-forge seaweedfs" ;;
       jdk17) echo "Tests were skipped for lack of JDK 17. Install one, and set JAVA_HOME_17 unless it is in a usual folder" ;;
+      node22) echo "Tests were skipped for lack of Node 22. Put it on the PATH: micromamba install --channel conda-forge nodejs=22" ;;
       gradle) echo "Tests were skipped for lack of gradle. Install it: micromamba install --channel conda-forge gradle" ;;
       *) echo "Tests were skipped for lack of $program. On Debian: sudo apt-get install ${package:-$program}" ;;
     esac

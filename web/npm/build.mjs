@@ -28,6 +28,9 @@ async function bundle(entry, name, options) {
 
 function copyLicences(inputs) {
   mkdirSync(join(out, 'licenses'));
+  for (const name of ['BSD-3-Clause.txt', 'MIT.txt']) {
+    copyFileSync(join('../../distribution/src/archive/licenses', name), join(out, 'licenses', name));
+  }
   const libraries = inputs.flatMap((input) => input.match(/node_modules\/((?:@[^/]+\/)?[^/]+)/)?.[1] ?? []);
   for (const library of new Set(libraries)) {
     const folder = join('node_modules', library);
@@ -48,6 +51,7 @@ const inputs = await Promise.all([
 ]);
 copyLicences(inputs.flat());
 copyFileSync(join(wasm, 'ibid.wasm'), join(out, 'dist/ibid.wasm'));
+copyFileSync('README.md', join(out, 'README.md'));
 copyFileSync('../../LICENSE', join(out, 'LICENSE'));
 writeFileSync(join(out, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
 execFileSync('node_modules/.bin/tsc', ['--noCheck'], { stdio: ['ignore', 2, 2] });

@@ -10,6 +10,9 @@ import type { OpenOptions } from './worker/wasm.ts';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
+/** The instances that are closing. A new instance of the same directory waits for them. */
+const closing = new Set<Ditto>();
+
 /** An open database. In a browser, all instances with the same directory share it, whichever tab they are in. */
 export class Ditto {
   static readonly VERSION: string = VERSION;
@@ -50,7 +53,8 @@ export class Ditto {
     this.config = checkedCopy(config);
     const options = openOptions(this.config);
     this.absolutePersistenceDirectory = options.directory;
-    const connection = new Client(platform, options, loadEngine());
+    const wasm = Promise.all([loadEngine(), closingOf(options.directory)]).then(([loaded]) => loaded);
+    const connection = new Client(platform, options, wasm);
     this.#connection = connection;
     this.storage = new DittoStorage(connection);
   }
@@ -61,13 +65,21 @@ export class Ditto {
 
   /** Waits for the calls in flight, and ends this instance's observers and subscriptions. Other tabs go on. */
   close(): Promise<void> {
-    this.#closing ??= this.#close();
+    if (!this.#closing) {
+      this.#closing = this.#close().finally(() => closing.delete(this));
+      closing.add(this);
+    }
     return this.#closing;
   }
 
   async #close(): Promise<void> {
     await this.#connection.close();
   }
+}
+
+function closingOf(directory: string): Promise<unknown> {
+  const previous = [...closing].filter((ditto) => ditto.absolutePersistenceDirectory === directory);
+  return Promise.allSettled(previous.map((ditto) => ditto.close()));
 }
 
 function openOptions(config: DittoConfig): OpenOptions {

@@ -10,6 +10,10 @@ export const VERSION: string = PACKAGE_VERSION;
 /** A page acknowledges answers whenever it has received this many bytes. */
 export const ACK_BYTES = 1 << 20;
 
+/** Small messages keep the tasks of the page short. */
+const BATCH_BYTES = 32 << 10;
+const ENVELOPE_BYTES = 128;
+
 export interface Failure {
   code: string;
   message: string;
@@ -69,9 +73,9 @@ export const names = {
   pageChannel: (worker: string) => `ibid/page/${worker}`,
 };
 
-/** What an answer counts for in acknowledgements, with an estimate of its envelope. */
-export function sizeOf(answer: Answer): number {
-  return answer.body.length + 64;
+/** What an item counts for in batches and acknowledgements. */
+export function sizeOf(item: Answer | Command): number {
+  return ENVELOPE_BYTES + ('body' in item ? item.body.length : 0) + ('args' in item ? item.args.length : 0);
 }
 
 export function hex(bytes: Uint8Array): string {
@@ -83,12 +87,23 @@ export function randomId(): string {
   return hex(crypto.getRandomValues(new Uint8Array(12)));
 }
 
-/** Returns a function that collects items, and passes them on together in a microtask. */
-export function batching<T>(flush: (items: T[]) => void): (item: T) => void {
+/** Returns a function that collects items, and passes them on together: in a microtask, or as soon as they fill a message. */
+export function batching<T extends Answer | Command>(post: (items: T[]) => void): (item: T) => void {
   const items: T[] = [];
+  let bytes = 0;
+  function flush(): void {
+    bytes = 0;
+    if (items.length > 0) {
+      post(items.splice(0));
+    }
+  }
   return (item) => {
-    if (items.push(item) === 1) {
-      queueMicrotask(() => flush(items.splice(0)));
+    items.push(item);
+    bytes += sizeOf(item);
+    if (bytes >= BATCH_BYTES) {
+      flush();
+    } else if (items.length === 1) {
+      queueMicrotask(flush);
     }
   };
 }

@@ -1,15 +1,84 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { launch, runtimes } from './support/harness.mjs';
+import { launch } from './support/harness.mjs';
+import { project, readmeExample, sources } from './support/project.mjs';
 
-for (const name of runtimes) {
-  test(`${name}: opens and closes`, async (t) => {
-    const tab = await (await launch(t, name)).tab();
-    const isClosed = await tab.run(async ({ Ditto }) => {
-      const ditto = await Ditto.open();
-      await ditto.close();
-      return ditto.isClosed;
-    });
-    assert.equal(isClosed, true);
+/** Returns when the program has exited by itself. */
+const run = (program, ...args) => execFileSync(program, args, { cwd: project(), encoding: 'utf8', timeout: 300_000 });
+
+test("the README's example runs, and its process exits", () => {
+  assert.match(run(process.execPath, '--input-type=module', '-e', readmeExample()), /Buy milk/);
+});
+
+test('require works, and a process that never closes its database exits after its last call', () => {
+  const script = `require('@ibid/sdk').Ditto.openSync().store.execute('SELECT * FROM a').then(() => console.log('answered'))`;
+  assert.match(run(process.execPath, '-e', script), /answered/);
+});
+
+test('the package has the licences of what it bundles, and no path of the build', () => {
+  const installed = join(project(), 'node_modules/@ibid/sdk');
+  assert.ok(readdirSync(installed).includes('LICENSE'));
+  assert.ok(readdirSync(join(installed, 'licenses')).includes('noble-curves.txt'));
+  for (const file of readdirSync(join(installed, 'dist'))) {
+    assert.ok(!readFileSync(join(installed, 'dist', file)).includes(sources), file);
+  }
+});
+
+test('the types resolve for a bundler without the types of Node, and for Node without those of browsers', () => {
+  writeFileSync(join(project(), 'app.ts'), `${readmeExample()}\n// @ts-expect-error\nditto.store.execute(1);`);
+  const tsc = (...args) => run(join(sources, 'node_modules/.bin/tsc'), '--noEmit', '--strict', ...args, 'app.ts');
+  assert.equal(tsc('--module', 'esnext', '--moduleResolution', 'bundler', '--lib', 'es2022,dom'), '');
+  const nodeTypes = ['--types', 'node', '--typeRoots', join(sources, 'node_modules/@types')];
+  assert.equal(tsc('--module', 'nodenext', '--lib', 'es2022', ...nodeTypes), '');
+});
+
+test('opening and closing in Node', async (t) => {
+  const tab = await (await launch(t, 'node')).tab();
+
+  await t.test('init reports a file that is not Wasm, and can be called again', async () => {
+    await assert.rejects(
+      tab.run(({ init }) => init({ webAssemblyModule: new Response('<html>') })),
+      /is not WebAssembly/,
+    );
+    await tab.run(({ init }) => init());
   });
-}
+
+  await t.test('a bad configuration is named', async () => {
+    const open = (...args) => tab.run(({ Ditto, DittoConfig }, args) => Ditto.open(new DittoConfig(...args)), args);
+    await assert.rejects(open(null, { mode: 'smallPeersOnly' }), /config.databaseID/);
+    await assert.rejects(open('a', { mode: 'cloud' }), /config.connect.mode .* "cloud"/);
+    await assert.rejects(open('a', { mode: 'server' }), /config.connect.url/);
+    await assert.rejects(open('a/b', { mode: 'smallPeersOnly' }), /invalid database id "a\/b"/);
+  });
+
+  await t.test('close finishes the calls in flight, rejects later ones, and is awaited by the next open', async () => {
+    const outcome = await tab.run(async ({ Ditto }) => {
+      await Ditto.openSync().close();
+      const first = Ditto.openSync();
+      first.store.execute("INSERT INTO notes DOCUMENTS ({'_id': 1})");
+      first.close();
+      const second = await Ditto.open();
+      const late = await first.store.execute('SELECT * FROM notes').catch((error) => error.code);
+      const third = await Ditto.open().catch((error) => error.code);
+      return { late, third, notes: (await second.store.execute('SELECT * FROM notes')).items.length };
+    });
+    assert.deepEqual(outcome, { late: 'store/closed', third: 'store/persistence-directory-locked', notes: 1 });
+  });
+
+  await t.test('a worker thread that ends is replaced, and its writes are applied once', async () => {
+    const n = await tab.run(async ({ Ditto, DittoConfig }) => {
+      const worker = new Promise((resolve) => process.once('worker', resolve));
+      const { store } = await Ditto.open(new DittoConfig('crash', { mode: 'smallPeersOnly' }));
+      await store.execute("INSERT INTO counters DOCUMENTS ({'_id': 1, 'n': 0})");
+      const writes = Array.from({ length: 200 }, () => store.execute('UPDATE counters SET n = n + 1'));
+      await writes[0];
+      await (await worker).terminate();
+      await Promise.all(writes);
+      return (await store.execute('SELECT * FROM counters')).items[0].value.n;
+    });
+    assert.equal(n, 200);
+  });
+});

@@ -12,9 +12,6 @@ const MAX_BACKOFF_MS = 10_000;
 const BACKOFF_RESET_MS = 60_000;
 const UNKNOWN_OUTCOME = 'A write that was in flight is applied once or not at all';
 
-/** The instances that are closing, by directory. A new instance waits for them. */
-const closing = new Map<string, Promise<unknown>>();
-
 type Phase =
   /** Waits for the engine to load, for the previous worker to end, or for the backoff. */
   | { name: 'starting' }
@@ -51,7 +48,7 @@ export class Client implements Connection {
       () => this.#resume(),
       this.#lifecycle.signal,
     );
-    this.#startAfter(closing.get(this.#directory));
+    this.#startAfter();
   }
 
   /** Settles when the database has opened, or has failed to. */
@@ -78,9 +75,6 @@ export class Client implements Connection {
   close(): Promise<void> {
     if (!this.#isClosed) {
       this.#isClosed = true;
-      const all = Promise.allSettled([closing.get(this.#directory), this.#ended.promise]);
-      closing.set(this.#directory, all);
-      all.then(() => closing.get(this.#directory) === all && closing.delete(this.#directory));
       this.#calls.cancelWatches();
       this.#onCallsChanged();
     }
@@ -111,7 +105,7 @@ export class Client implements Connection {
     }
   }
 
-  async #startAfter(condition: Promise<unknown> | undefined): Promise<void> {
+  async #startAfter(condition?: Promise<unknown>): Promise<void> {
     const starting: Phase = { name: 'starting' };
     this.#phase = starting;
     try {
@@ -229,7 +223,7 @@ export class Client implements Connection {
 
   #resume(): void {
     if (this.#phase.name === 'suspended') {
-      this.#startAfter(undefined);
+      this.#startAfter();
     }
   }
 

@@ -71,3 +71,8 @@ export function findProgram(...names) {
   }
   return found;
 }
+
+/** The script in the installed README. It prints "Buy milk". */
+export function readmeExample() {
+  return readFileSync(join(project(), 'node_modules/@ibid/sdk/README.md'), 'utf8').match(/```js\n(.*?)```/s)[1];
+}

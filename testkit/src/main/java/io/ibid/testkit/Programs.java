@@ -23,13 +23,28 @@ public final class Programs {
 
     /** Returns the program's path. Where it is missing, the calling test is skipped, and in continuous integration it fails. */
     public static Path require(String name) {
-        Optional<Path> found = Stream.concat(
+        return require(name, onPath(name).findFirst());
+    }
+
+    /** Returns the first {@code node} of version 22 or newer on the PATH. Skips or fails as {@link #require} does. */
+    public static Path requireNode22() throws IOException, InterruptedException {
+        for (Path node : onPath("node").toList()) {
+            if (Command.of(node, "-e", "process.exit(parseInt(process.versions.node) >= 22 ? 0 : 1)")
+                            .run()
+                            .code()
+                    == 0) {
+                return node;
+            }
+        }
+        return require("node22", Optional.empty());
+    }
+
+    private static Stream<Path> onPath(String name) {
+        return Stream.concat(
                         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)),
                         Stream.of("/usr/sbin", "/sbin"))
                 .map(folder -> Path.of(folder, name))
-                .filter(Files::isExecutable)
-                .findFirst();
-        return require(name, found);
+                .filter(Files::isExecutable);
     }
 
     /** Returns the home of a JDK 17, from {@code JAVA_HOME_17} or the usual folders. Skips or fails as {@link #require} does. */

@@ -24,8 +24,14 @@ public final class PackageCommand implements Callable<Integer> {
     @SuppressWarnings("UnusedVariable") // the launcher reads it
     private @Nullable Path out;
 
+    @Option(
+            names = "--npm",
+            description = "Build ibid-sdk-VERSION.tgz instead, the package for browsers and Node. Needs Node and npm.")
+    @SuppressWarnings("UnusedVariable") // the launcher reads it
+    private boolean npm;
+
     @Override
     public Integer call() {
-        throw CommandFailure.usage("run this command by the launcher, as: ./ibid package [--out DIR]");
+        throw CommandFailure.usage("run this command by the launcher, as: ./ibid package [--out DIR] [--npm]");
     }
 }

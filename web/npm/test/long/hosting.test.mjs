@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { build, createServer } from 'vite';
+import { browsers, launch, until } from '../support/harness.mjs';
+import { project, readmeExample, serve, temporaryFolder } from '../support/project.mjs';
+import { incrementIn, openCounter } from '../support/tabs.mjs';
+
+/** A project whose page runs the README's example, with the package imported from `specifier`. */
+function exampleApp(specifier = '@ibid/sdk') {
+  const root = temporaryFolder();
+  cpSync(project(), root, { recursive: true });
+  writeFileSync(join(root, 'index.html'), '<!doctype html><script type="module" src="./main.js"></script>');
+  writeFileSync(join(root, 'main.js'), readmeExample().replace('@ibid/sdk', specifier));
+  return root;
+}
+
+for (const name of browsers) {
+  test(`hosting the package for ${name}`, async (t) => {
+    const runtime = await launch(t, name);
+
+    async function assertExampleRuns(url) {
+      const tab = await runtime.tab(url);
+      assert.equal(await until(() => tab.log.find((line) => /^Uncaught|Buy milk/.test(line))), 'Buy milk');
+      await tab.close();
+    }
+
+    await t.test("Vite's development server", async (t) => {
+      const server = await createServer({
+        root: exampleApp(),
+        logLevel: 'warn',
+        server: { host: '127.0.0.1', port: 0 },
+      });
+      t.after(() => server.close());
+      await server.listen();
+      await assertExampleRuns(server.resolvedUrls.local[0]);
+    });
+
+    await t.test("Vite's build, below a path", async (t) => {
+      const root = exampleApp();
+      await build({ root, base: '/dist/', logLevel: 'warn' });
+      await assertExampleRuns(`${await serve(t, { root })}/dist/`);
+    });
+
+    await t.test('another origin', async (t) => {
+      const other = await serve(t, { headers: { 'access-control-allow-origin': '*' } });
+      await assertExampleRuns(await serve(t, { root: exampleApp(`${other}/node_modules/@ibid/sdk/dist/index.js`) }));
+    });
+
+    await t.test('a policy that forbids the engine is named', async (t) => {
+      for (const [policy, message] of [
+        ["script-src 'self'", /wasm-unsafe-eval/],
+        ["worker-src 'none'", /worker-src/],
+      ]) {
+        const tab = await runtime.tab(await serve(t, { headers: { 'content-security-policy': policy } }));
+        await assert.rejects(openCounter(tab, 'policy'), { code: 'unsupported', message });
+        await tab.close();
+      }
+    });
+
+    await t.test('an insecure page runs in memory, and is told so', async () => {
+      const tab = await openCounter(
+        await runtime.tab(runtime.origin.replace('127.0.0.1', 'insecure.test')),
+        'insecure',
+      );
+      assert.equal(await incrementIn(tab), 1);
+      await until(() => tab.log.some((line) => line.includes('memory')));
+    });
+
+    await t.test('a browser without Wasm GC is told so', async () => {
+      const opening = (await runtime.tab()).run(({ Ditto }) => {
+        WebAssembly.validate = () => false;
+        return Ditto.open();
+      });
+      await assert.rejects(opening, { code: 'unsupported', message: /garbage collection/ });
+    });
+
+    await t.test('a tab of another version opens the database only when the old tab has closed', async (t) => {
+      const root = temporaryFolder();
+      cpSync(project(), root, { recursive: true });
+      const origin = await serve(t, { root });
+      const old = await openCounter(await runtime.tab(origin), 'versions');
+      await incrementIn(old);
+      const worker = join(root, 'node_modules/@ibid/sdk/dist/ibid-worker.js');
+      const version = await old.run(({ Ditto }) => Ditto.VERSION);
+      writeFileSync(worker, readFileSync(worker, 'utf8').replaceAll(`"${version}"`, '"99.0.0"'));
+      const next = await runtime.tab(origin);
+      await assert.rejects(openCounter(next, 'versions'), /already open with version .* this is 99.0.0/);
+      await old.run(() => ditto.close());
+      assert.equal(await incrementIn(await openCounter(next, 'versions')), 2);
+    });
+  });
+}

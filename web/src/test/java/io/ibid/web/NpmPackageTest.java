@@ -1,0 +1,94 @@
+package io.ibid.web;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.peer.Release;
+import io.ibid.testkit.Command;
+import io.ibid.testkit.Programs;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.opentest4j.TestAbortedException;
+
+/** Packs the npm package, and runs its linter, its type check and each file of its JavaScript tests. */
+@Tag("slow")
+class NpmPackageTest {
+    private static final boolean IS_LONG = Boolean.getBoolean("ibid.long");
+    private static final Path SOURCES = Path.of("npm").toAbsolutePath();
+
+    private static Path node;
+
+    @BeforeAll
+    static void pack() throws Exception {
+        node = Programs.requireNode22();
+        command(Programs.require("npm"), "ci").output();
+        command(node, "build.mjs").output();
+    }
+
+    @Test
+    void theSourcesPassBiomeAndTheTypeCheck() throws Exception {
+        Command.Result lint = command(Programs.require("npm"), "run", "lint").run();
+
+        assertThat(lint.code()).as(lint.output()).isZero();
+    }
+
+    @Test
+    void thePackageHasTheVersionOfTheRelease() {
+        assertThat(Path.of("target/ibid-sdk-" + Release.VERSION + ".tgz")).exists();
+    }
+
+    static List<Path> files() throws IOException {
+        try (Stream<Path> all = Files.walk(SOURCES.resolve("test"), IS_LONG ? 2 : 1)) {
+            return all.filter(file -> file.toString().endsWith(".test.mjs"))
+                    .map(SOURCES::relativize)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /** Without a browser, the file runs in the other runtimes, and then counts as skipped. */
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("files")
+    void passes(Path file) throws Exception {
+        List<String> runtimes = new ArrayList<>(List.of("node"));
+        TestAbortedException missing = null;
+        for (String browser : IS_LONG ? List.of("chromium", "firefox") : List.of("chromium")) {
+            try {
+                Programs.require(browser.equals("firefox") ? "firefox-esr" : browser);
+                Programs.require("certutil");
+                runtimes.add(browser);
+            } catch (TestAbortedException e) {
+                missing = e;
+            }
+        }
+
+        Command.Result result = command(node, "--test", "--test-reporter=spec", file)
+                .with("IBID_RUNTIMES", String.join(",", runtimes))
+                .with("IBID_JAVA", Command.JDK.resolve("bin/java"))
+                .with("IBID_CLASSPATH", System.getProperty("java.class.path"))
+                .run();
+
+        String output = result.output();
+        System.out.println(output);
+        String failures = output.substring(Math.max(0, output.indexOf("failing tests:")));
+        assertThat(result.code()).as("%s: %s", file, failures).isZero();
+        if (missing != null) {
+            throw missing;
+        }
+    }
+
+    private static Command command(Object... words) {
+        return Command.of(words)
+                .in(SOURCES)
+                .with("PATH", node.getParent() + File.pathSeparator + System.getenv("PATH"));
+    }
+}
