@@ -1,9 +1,19 @@
 import * as cborg from 'cborg';
 
+const NEGATIVE_ZERO = new cborg.Token(cborg.Type.float, -0);
+
+const OPTIONS = {
+  float64: true,
+  ignoreUndefinedProperties: true,
+  typeEncoders: { number: (value: number) => (Object.is(value, -0) ? NEGATIVE_ZERO : null) },
+};
+
+/** Encodes plain data. What comes from an app goes through `encodeArguments`, which checks it. */
 export function encode(value: unknown): Uint8Array {
-  return cborg.encode(value);
+  return cborg.encode(value, OPTIONS);
 }
 
+/** An integer that a number cannot hold exactly becomes a bigint. */
 export function decode<T = unknown>(bytes: Uint8Array): T {
   return cborg.decode(bytes);
 }

@@ -15,10 +15,20 @@ export interface Watch {
  * may change them afterwards.
  */
 export interface Connection {
-  /** Makes a call with one reply. A new leader gets an unanswered request again, with the same client and id. */
-  request<T>(method: string, args?: object): Promise<T>;
-  /** Makes a call with events. A new leader gets it again. An error ends it. Throws if the connection is closed. */
-  watch<T>(method: string, args: object, onEvent: (event: T) => void, onError: (error: DittoError) => void): Watch;
+  /**
+   * Makes a call with one reply, before which `onPart` may get events. A new leader gets an unanswered request again, with the same client and id.
+   */
+  request<T>(method: string, args?: object, onPart?: (part: never) => void): Promise<T>;
+  /**
+   * Makes a call with events. A new leader gets it again, with fresh arguments if they are a function. An error ends it. Throws if the connection
+   * is closed.
+   */
+  watch<T>(
+    method: string,
+    args: object | (() => object),
+    onEvent: (event: T) => void,
+    onError: (error: DittoError) => void,
+  ): Watch;
   /** Waits for the unanswered requests, and ends all watches. */
   close(): Promise<void>;
 }

@@ -6,6 +6,7 @@ import { loadEngine, platform, requireSupport } from './init.ts';
 import { Logger } from './logger.ts';
 import { VERSION } from './protocol.ts';
 import { DittoStorage } from './storage.ts';
+import { Store } from './store.ts';
 import type { OpenOptions } from './worker/wasm.ts';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
@@ -44,6 +45,7 @@ export class Ditto {
   readonly config: Readonly<DittoConfig>;
   /** In a browser, the name of the database in the origin's storage. */
   readonly absolutePersistenceDirectory: string;
+  readonly store: Store;
   readonly storage: DittoStorage;
   readonly #connection: Client;
   #closing: Promise<void> | undefined;
@@ -56,6 +58,8 @@ export class Ditto {
     const wasm = Promise.all([loadEngine(), closingOf(options.directory)]).then(([loaded]) => loaded);
     const connection = new Client(platform, options, wasm);
     this.#connection = connection;
+    // The store makes the first call, which restores the system parameters at a new leader.
+    this.store = new Store(this, connection);
     this.storage = new DittoStorage(connection);
   }
 
@@ -73,6 +77,7 @@ export class Ditto {
   }
 
   async #close(): Promise<void> {
+    await this.store.close();
     await this.#connection.close();
   }
 }

@@ -10,3 +10,18 @@ export { Ditto } from './ditto.ts';
 export { DittoEncryptionKey } from './encryption-key.ts';
 export { type InitOptions, init, type WebAssemblyModule } from './init.ts';
 export { DittoStorage, type StorageStatus } from './storage.ts';
+export { Diff, Differ } from './store/differ.ts';
+export {
+  type StoreObservationHandler,
+  type StoreObservationHandlerWithSignalNext,
+  StoreObserver,
+} from './store/observer.ts';
+export { QueryResult, QueryResultItem } from './store/result.ts';
+export {
+  Transaction,
+  type TransactionCompletionAction,
+  TransactionInfo,
+  type TransactionOptions,
+} from './store/transaction.ts';
+export { type QueryExecuting, Store } from './store.ts';
+export type { DQLQueryArguments, DQLQueryArgumentValue } from './values.ts';

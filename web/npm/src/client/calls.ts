@@ -13,6 +13,8 @@ interface Call {
   readonly isRequest: boolean;
   readonly method: string;
   readonly args: Uint8Array;
+  readonly freshArgs: (() => object) | undefined;
+  readonly onEvent: (value: never) => void;
   readonly onValue: (value: never) => void;
   readonly onError: (error: DittoError) => void;
   crashes: number;
@@ -41,8 +43,19 @@ export class PendingCalls {
     args: object,
     onValue: Call['onValue'],
     onError: Call['onError'],
+    onEvent = onValue,
   ): number {
-    const call = { isRequest: kind === 'request', method, args: encode(args), onValue, onError, crashes: 0 };
+    const freshArgs = typeof args === 'function' ? (args as () => object) : undefined;
+    const call = {
+      isRequest: kind === 'request',
+      method,
+      args: encode(freshArgs?.() ?? args),
+      freshArgs,
+      onEvent,
+      onValue,
+      onError,
+      crashes: 0,
+    };
     if (this.#calls.size >= MAX_CALLS || this.#bytes >= MAX_BYTES) {
       throw new DittoError(
         'validation/size-limit-exceeded',
@@ -69,8 +82,8 @@ export class PendingCalls {
   attach(session: string, post: (message: Commands) => void): void {
     const send = batching<Command>((commands) => post({ type: 'commands', session, commands }));
     this.#session = { send, unacknowledged: 0 };
-    for (const [id, { method, args }] of this.#calls) {
-      send({ type: 'call', id, method, args });
+    for (const [id, { method, args, freshArgs }] of this.#calls) {
+      send({ type: 'call', id, method, args: freshArgs ? encode(freshArgs()) : args });
     }
   }
 
@@ -88,7 +101,9 @@ export class PendingCalls {
       if (answer.kind === 'error') {
         this.#fail(answer.id, call, engineError((value as Failure).code, (value as Failure).message));
       } else {
-        callHandler(`The handler of ${call.method}`, () => call.onValue(value as never));
+        callHandler(`The handler of ${call.method}`, () =>
+          (answer.kind === 'event' ? call.onEvent : call.onValue)(value as never),
+        );
       }
     } catch (undecodable) {
       this.#fail(answer.id, call, asDittoError(undecodable));

@@ -56,13 +56,13 @@ export class Client implements Connection {
     return this.#opened.promise;
   }
 
-  request<T>(method: string, args: object = {}): Promise<T> {
+  request<T>(method: string, args: object = {}, onPart?: (part: never) => void): Promise<T> {
     return new Promise((resolve, reject) => {
       this.#requireOpen();
       if (this.#outage) {
         throw this.#outage;
       }
-      this.#calls.add('request', method, args, resolve, reject);
+      this.#calls.add('request', method, args, resolve, reject, onPart);
     });
   }
 

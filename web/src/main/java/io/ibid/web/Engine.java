@@ -1,20 +1,19 @@
 package io.ibid.web;
 
 import io.ibid.core.database.Database;
-import io.ibid.core.database.DatabaseConfig;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
-import io.ibid.core.env.PeerKey;
 import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.settings.Parameters;
-import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.folder.DatabaseConfigs;
 import io.ibid.web.disk.DatabaseFolder;
 import io.ibid.web.disk.HostCrypto;
 import io.ibid.web.disk.HostFiles;
 import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;
+import io.ibid.web.store.StoreCalls;
 import java.util.Map;
 import org.slf4j.Logger;
 
@@ -29,12 +28,14 @@ public final class Engine {
     private final Calls calls;
     private final DatabaseFolder folder;
     private final Database database;
+    private final StoreCalls store;
 
     /** @param options what the page has configured, such as {@code databaseID} */
     public Engine(Loop loop, Calls calls, HostFiles files, HostCrypto crypto, Value.Struct options) {
         this.loop = loop;
         this.calls = calls;
-        String databaseId = ((Value.Text) options.get("databaseID")).value();
+        String databaseId = DatabaseConfigs.checkedId(((Value.Text) options.get("databaseID")).value());
+        Parameters parameters = parameters(options);
         byte[] encryptionKey = options.get("encryptionKey") instanceof Value.Binary key ? key.bytes() : null;
         this.folder = new DatabaseFolder(files, crypto, databaseId, encryptionKey, loop, new MemoryBudget(HEAP_BYTES));
 
@@ -53,16 +54,20 @@ public final class Engine {
                 folder.durable(),
                 folder.scratch(),
                 folder.memory());
-        this.database = new Database(
-                env,
-                new DatabaseConfig(
-                        folder.identity(),
-                        new Parameters(false, Map.of()),
-                        SyncConfig.of(databaseId, PeerKey.of(folder.identity().devicePublicKey()), false)));
+        this.database = new Database(env, DatabaseConfigs.of(folder.identity(), parameters, false, false));
         folder.watch(database.writer().reserve());
         folder.register(calls);
+        this.store = new StoreCalls(database, loop);
+        store.register(calls);
         loop.onFailure(this::stopWrites);
         loop.execute(database.indexing()::resume);
+    }
+
+    private static Parameters parameters(Value.Struct options) {
+        Value.Struct configured =
+                options.get("systemParameters") instanceof Value.Struct given ? given : Value.Struct.EMPTY;
+        Parameters.warnings(configured).forEach(LOG::warn);
+        return new Parameters(false, Map.of(), configured);
     }
 
     public Database database() {
@@ -74,10 +79,15 @@ public final class Engine {
         calls.cancelAll();
         database.indexing().stop();
         database.liveQueries().stop();
-        loop.close();
-        database.close();
-        folder.close();
-        done.run();
+        store.close(() -> {
+            try {
+                loop.close();
+                database.close();
+                folder.close();
+            } finally {
+                done.run();
+            }
+        });
     }
 
     /** A task of the loop threw: an invariant is broken, and nothing after it can be trusted. */

@@ -2,13 +2,10 @@ package io.ibid.peer.runtime.statement;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.memory.MemoryUse;
-import io.ibid.core.query.Statement;
 import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.plan.StatementKind;
-import io.ibid.core.store.read.Published;
-import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.sync.SyncControl;
 import io.ibid.peer.runtime.thread.Loop;
 import java.util.function.Function;
@@ -42,30 +39,18 @@ public final class Administration {
     }
 
     /** What was set is in force when this returns, an index that was created is ready. */
-    Result run(Statement statement, Value.Struct arguments, StatementLimits limits, ExecuteOptions how) {
-        return switch (statement.kind().needs()) {
+    Result run(StatementRun run) {
+        return switch (run.kind().needs()) {
             case SETTINGS -> {
-                Result result = statement.execute(settingsFor(how), arguments, limits);
-                if (statement.kind() == StatementKind.ALTER_SYSTEM) {
+                Result result = run.configure(settingsFor(run.options()));
+                if (run.kind() == StatementKind.ALTER_SYSTEM) {
                     sync.parametersChanged();
                 }
                 yield result;
             }
-            case PROCEDURES -> statement.execute(procedures.apply(how.caller()), arguments, limits);
-            case SCHEMA -> statement.execute(new IndexStatements(database, loop, limits), arguments, limits);
-            case ADVISED_SCHEMA -> {
-                Published snapshot = database.published();
-                try {
-                    yield statement.execute(
-                            snapshot.source(database.settings().reading()),
-                            new IndexStatements(database, loop, limits),
-                            arguments,
-                            limits);
-                } finally {
-                    snapshot.close();
-                }
-            }
-            case SOURCE, TARGET -> throw new AssertionError(statement.kind() + " is about documents");
+            case PROCEDURES -> run.call(procedures.apply(run.options().caller()));
+            case SCHEMA, ADVISED_SCHEMA -> run.changeIndexes(new IndexStatements(database, loop, run.limits()));
+            case SOURCE, TARGET -> throw new AssertionError(run.kind() + " is about documents");
         };
     }
 }

@@ -6,6 +6,7 @@ import io.ibid.core.memory.MemoryAccount;
 final class ClientMemory implements MemoryPool {
     private static final String REMEDY = "narrow the WHERE clause or add a LIMIT";
 
+    private final StatementMemory database;
     private final ResourceShare.Memory share;
     private final MemoryAccount work;
     private final MemoryAccount results;
@@ -15,7 +16,13 @@ final class ClientMemory implements MemoryPool {
     private long totalBytes;
 
     /** @param configuredBytes {@code dql_total_memory_mb}, which further limits the working memory unless it is 0 */
-    ClientMemory(ResourceShare.Memory share, MemoryAccount work, MemoryAccount results, long configuredBytes) {
+    ClientMemory(
+            StatementMemory database,
+            ResourceShare.Memory share,
+            MemoryAccount work,
+            MemoryAccount results,
+            long configuredBytes) {
+        this.database = database;
         this.share = share;
         this.work = work;
         this.results = results;
@@ -25,7 +32,7 @@ final class ClientMemory implements MemoryPool {
     @Override
     public void reserve(long bytes, long heldBytes) {
         if (bytes > configuredRoom()) {
-            throw StatementMemory.refusal(
+            throw database.refusal(
                     "The running statements need more memory than their shared limit (" + (configuredBytes >> 20)
                             + " MiB)",
                     heldBytes + bytes > configuredBytes,
@@ -48,7 +55,7 @@ final class ClientMemory implements MemoryPool {
         if (totalBytes + bytes <= StatementMemory.GUARANTEED_BYTES) {
             share.reserve(bytes);
         } else if (isTooLargeAlone || !share.tryReserve(bytes)) {
-            throw StatementMemory.refusal(
+            throw database.refusal(
                     "The running statements need more memory than this credential's share (at most "
                             + (share.limitBytes() >> 20) + " MiB)",
                     isTooLargeAlone,

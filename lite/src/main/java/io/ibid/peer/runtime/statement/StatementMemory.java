@@ -5,8 +5,8 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
-import io.ibid.peer.platform.Host;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The memory that the running statements of a database share. It follows the heap unless {@code dql_total_memory_mb} is set: the
@@ -19,9 +19,11 @@ final class StatementMemory implements MemoryPool {
     private final MemoryAccount work;
     private final MemoryAccount results;
     private final LongSupplier configuredBytes;
+    private final @Nullable String heapOption;
 
     /** @param configuredBytes {@code dql_total_memory_mb}, asked at each reservation */
-    StatementMemory(MemoryAccounts accounts, LongSupplier configuredBytes) {
+    StatementMemory(MemoryAccounts accounts, LongSupplier configuredBytes, @Nullable String heapOption) {
+        this.heapOption = heapOption;
         this.work = accounts.of(MemoryUse.STATEMENTS);
         this.results = accounts.of(MemoryUse.RESULTS);
         this.configuredBytes = configuredBytes;
@@ -33,7 +35,7 @@ final class StatementMemory implements MemoryPool {
         long configured = configuredBytes.getAsLong();
         return client == null || configured > work.shareBytes()
                 ? this
-                : new ClientMemory(client, work, results, configured);
+                : new ClientMemory(this, client, work, results, configured);
     }
 
     @Override
@@ -95,9 +97,9 @@ final class StatementMemory implements MemoryPool {
         return true;
     }
 
-    static IbidException refusal(String cause, boolean isTooLargeAlone, String remedy) {
-        String option = Host.current().operatingSystem().equals("Android") ? "android:largeHeap" : "-Xmx";
-        String raise = ", or raise the heap (" + option + ") or dql_total_memory_mb";
+    IbidException refusal(String cause, boolean isTooLargeAlone, String remedy) {
+        String raise =
+                ", or raise " + (heapOption == null ? "" : "the heap (" + heapOption + ") or ") + "dql_total_memory_mb";
         return isTooLargeAlone
                 ? new IbidException(ErrorCode.QUERY_EVALUATION, cause + "; " + remedy + raise)
                 : new MemoryContention(cause + "; try again, " + remedy + raise);

@@ -1,10 +1,7 @@
 package io.ibid.peer.runtime.statement;
 
-import io.ibid.core.auth.Permissions;
 import io.ibid.core.crdt.Sibling;
 import io.ibid.core.database.Database;
-import io.ibid.core.database.requests.Request;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.Statement;
 import io.ibid.core.query.data.Source;
@@ -17,8 +14,10 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
+import io.ibid.peer.platform.Host;
 import io.ibid.peer.runtime.thread.InFlight;
 import io.ibid.peer.runtime.thread.Loop;
+import io.ibid.peer.runtime.thread.StatementThread;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
@@ -31,16 +30,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the statements and transactions of one open database, in the calling thread. Any thread but the loop's. */
 public final class Statements {
-    private static final String NESTED = "Attempting to use `ditto.store.execute` while in a transaction scope."
-            + " Use `transaction.execute` instead, or finish the transaction first";
-
     private final Database database;
     private final Loop loop;
     private final LocalWriter writer;
     private final Administration administration;
     private final InFlight calls;
     private final Supplier<IbidException> closedError;
-    private final Runs runs;
+    private final StatementRunner runner;
     private final ThreadLocal<Boolean> inTransaction = ThreadLocal.withInitial(() -> false);
 
     public Statements(
@@ -57,36 +53,34 @@ public final class Statements {
         this.administration = administration;
         this.calls = calls;
         this.closedError = closedError;
-        this.runs = new Runs(database, rights);
+        String heapOption = Host.current().operatingSystem().equals("Android") ? "android:largeHeap" : "-Xmx";
+        this.runner = new StatementRunner(database, rights, StatementThread::prepare, heapOption);
     }
 
     /** What the running statements have taken together, bytes. */
     public long memoryBytes() {
-        return runs.memoryBytes();
+        return runner.memoryBytes();
     }
 
     public Statement prepare(String text, ExecuteOptions how) {
-        return runs.prepare(text, how);
+        return runner.prepare(text, how);
     }
 
     public Execution execute(String text, Value.Struct arguments, ExecuteOptions how) {
-        Request request = runs.begin(text, how);
+        StatementRun run = runner.begin(text, arguments, how);
         try {
-            Statement statement = runs.prepare(request, text, how);
-            StatementLimits limits = runs.limits(how, request);
-            return run(statement, arguments, limits, request, how);
+            return execute(run);
         } catch (Throwable e) {
-            request.end(e);
+            run.fail(e);
             throw e;
         }
     }
 
-    private Execution run(
-            Statement statement, Value.Struct arguments, StatementLimits limits, Request request, ExecuteOptions how) {
-        return switch (statement.kind().needs()) {
-            case SOURCE -> read(statement, arguments, limits, request, how);
-            case TARGET -> mutate(statement, arguments, how, limits, request);
-            case SETTINGS, SCHEMA, ADVISED_SCHEMA, PROCEDURES -> administer(statement, arguments, limits, request, how);
+    private Execution execute(StatementRun run) {
+        return switch (run.kind().needs()) {
+            case SOURCE -> read(run);
+            case TARGET -> mutate(run);
+            case SETTINGS, SCHEMA, ADVISED_SCHEMA, PROCEDURES -> administer(run);
         };
     }
 
@@ -100,43 +94,37 @@ public final class Statements {
             Value.Struct arguments,
             ExecuteOptions how,
             BiConsumer<? super @Nullable Execution, ? super @Nullable Throwable> ended) {
-        Request request = runs.begin(text, how);
+        StatementRun run = runner.begin(text, arguments, how);
         try {
-            Statement statement = runs.prepare(request, text, how);
-            StatementLimits limits = runs.limits(how, request);
-            if (statement.kind().isMutation()) {
-                beginMutation(statement, arguments, how.permissions(), limits, request, ended);
+            if (run.kind().isMutation()) {
+                beginMutation(run, ended);
             } else {
-                ended.accept(run(statement, arguments, limits, request, how), null);
+                ended.accept(execute(run), null);
             }
         } catch (Throwable e) {
-            request.end(e);
+            run.fail(e);
             throw e;
         }
     }
 
     private void beginMutation(
-            Statement statement,
-            Value.Struct arguments,
-            Permissions author,
-            StatementLimits limits,
-            Request request,
-            BiConsumer<? super @Nullable Execution, ? super @Nullable Throwable> ended) {
+            StatementRun run, BiConsumer<? super @Nullable Execution, ? super @Nullable Throwable> ended) {
         refuseNesting();
+        run.limits(); // the wait for the write lock counts towards the time limit
         calls.enter(closedError);
         Result[] result = new Result[1];
         Decision decision = decision(transaction -> {
-            transaction.setAuthor(author);
-            result[0] = statement.execute(transaction, arguments, limits);
+            result[0] = run.runIn(transaction);
             return true;
         });
         writer.begin("A statement", decision, outcome -> {
             calls.exit();
-            request.end(outcome.failure());
-            if (outcome.failure() == null) {
-                ended.accept(new Execution(result[0], outcome.commitId(), request, () -> {}), null);
+            Throwable failure = outcome.failure();
+            if (failure == null) {
+                ended.accept(run.finish(result[0], outcome.commitId()), null);
             } else {
-                ended.accept(null, outcome.failure());
+                run.fail(failure);
+                ended.accept(null, failure);
             }
         });
     }
@@ -158,46 +146,30 @@ public final class Statements {
 
     /** Runs a prepared SELECT on the newest published snapshot. */
     public Execution read(Statement statement, Value.Struct arguments, ExecuteOptions how) {
-        return read(statement, arguments, runs.limits(how, null), null, how);
+        return read(runner.rerun(statement, arguments, how));
     }
 
-    private Execution read(
-            Statement statement,
-            Value.Struct arguments,
-            StatementLimits limits,
-            @Nullable Request request,
-            ExecuteOptions how) {
+    private Execution read(StatementRun run) {
+        StatementLimits limits = run.limits();
         calls.enter(closedError);
-        ResourceShare.Turn turn = limits.follow(how.share().beginRead());
-        try {
-            Published snapshot = database.published();
-            try {
-                Result result =
-                        statement.execute(snapshot.source(database.settings().reading()), arguments, limits);
-                return new Execution(result, snapshot.commitId(), request, () -> {
-                    turn.close();
-                    snapshot.close();
-                    calls.exit();
-                });
-            } catch (Throwable e) {
-                snapshot.close();
-                throw e;
-            }
-        } catch (Throwable e) {
+        ResourceShare.Turn turn = limits.follow(run.options().share().beginRead());
+        Runnable leave = () -> {
             turn.close();
             calls.exit();
+        };
+        try {
+            return run.read(leave);
+        } catch (Throwable e) {
+            leave.run();
             throw e;
         }
     }
 
-    private Execution administer(
-            Statement statement, Value.Struct arguments, StatementLimits limits, Request request, ExecuteOptions how) {
+    private Execution administer(StatementRun run) {
         refuseNesting();
         calls.enter(closedError);
         try {
-            Result result = administration.run(statement, arguments, limits, how);
-            request.end(null);
-            return new Execution(result, publishedCommit(), request, () -> {});
+            return run.finish(administration.run(run), publishedCommit());
         } finally {
             calls.exit();
         }
@@ -210,8 +182,9 @@ public final class Statements {
     }
 
     /** A statement that is cancelled at any time before its decision ends commits nothing. */
-    private Execution mutate(
-            Statement statement, Value.Struct arguments, ExecuteOptions how, StatementLimits limits, Request request) {
+    private Execution mutate(StatementRun run) {
+        ExecuteOptions how = run.options();
+        StatementLimits limits = run.limits();
         Result[] result = new Result[1];
         try (ResourceShare.Turn turn = limits.follow(how.share().beginWrite())) {
             limits.awaitTurn();
@@ -219,15 +192,13 @@ public final class Statements {
                 try (turn) { // the turn ends before the fsync, which the client's next write can then share
                     turn.onWriteLockAcquired();
                     limits.requireNotCancelled();
-                    transaction.setAuthor(how.permissions());
-                    result[0] = statement.execute(transaction, arguments, limits);
+                    result[0] = run.runIn(transaction);
                     limits.requireNotCancelled();
                     how.share().onAwaitingDurability();
                     return true;
                 }
             });
-            request.end(null);
-            return new Execution(result[0], commitId, request, () -> {});
+            return run.finish(result[0], commitId);
         }
     }
 
@@ -237,9 +208,9 @@ public final class Statements {
 
     private <T> Committed<T> writing(TransactionOptions how, Function<TransactionScope, T> callback) {
         Committed<?>[] committed = new Committed<?>[1];
-        Lease lease = new Lease();
+        Lease lease = new Lease(System::nanoTime);
         long commitId = write(how.who(), lease, transaction -> {
-            TransactionScope scope = TransactionScope.writing(runs, transaction, lease);
+            TransactionScope scope = TransactionScope.writing(runner, transaction, lease);
             lease.start();
             T value = callback.apply(scope);
             // Sealing uses the clock and the spill table, which belong to another writer if the lease has expired.
@@ -258,7 +229,7 @@ public final class Statements {
         loop.execute(() -> ended.set(database.transactionWatch().watchReader(how.who())));
         try (Published snapshot = database.published()) {
             Source source = snapshot.source(database.settings().reading());
-            return new Committed<>(callback.apply(TransactionScope.reading(runs, source)), snapshot.commitId());
+            return new Committed<>(callback.apply(TransactionScope.reading(runner, source)), snapshot.commitId());
         } finally {
             loop.execute(() -> Objects.requireNonNull(ended.get()).run());
             calls.exit();
@@ -317,7 +288,7 @@ public final class Statements {
     /** In the callback of a transaction, its own thread would wait for itself. */
     public void refuseNesting() {
         if (inTransaction.get()) {
-            throw new IbidException(ErrorCode.QUERY_EXECUTION, NESTED);
+            throw TransactionScope.nestedWrite();
         }
     }
 

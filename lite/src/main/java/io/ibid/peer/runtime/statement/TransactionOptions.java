@@ -14,7 +14,7 @@ public record TransactionOptions(boolean readOnly, @Nullable String hint) {
     public static final TransactionOptions STANDARD = new TransactionOptions(false, null);
 
     /** How the log calls it. */
-    String who() {
+    public String who() {
         return hint == null ? "A transaction" : "The transaction \"" + hint + "\"";
     }
 }

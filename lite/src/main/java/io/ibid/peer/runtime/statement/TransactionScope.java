@@ -1,7 +1,7 @@
 package io.ibid.peer.runtime.statement;
 
-import io.ibid.core.database.requests.Request;
-import io.ibid.core.query.Statement;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.query.data.Source;
 import io.ibid.core.query.execution.Result;
 import io.ibid.core.store.decision.Transaction;
@@ -17,24 +17,32 @@ public final class TransactionScope {
     /** A callback that returns this undoes what it did. */
     public static final Object ROLLBACK = new Object();
 
-    private final Runs runs;
+    private final StatementRunner runner;
     private final Source source;
     private final @Nullable Transaction writing;
     private final Lease lease;
 
-    private TransactionScope(Runs runs, Source source, @Nullable Transaction writing, Lease lease) {
+    private TransactionScope(StatementRunner runner, Source source, @Nullable Transaction writing, Lease lease) {
         this.lease = lease;
-        this.runs = runs;
+        this.runner = runner;
         this.source = source;
         this.writing = writing;
     }
 
-    static TransactionScope writing(Runs runs, Transaction transaction, Lease lease) {
-        return new TransactionScope(runs, transaction.source(), transaction, lease);
+    public static TransactionScope writing(StatementRunner runner, Transaction transaction, Lease lease) {
+        return new TransactionScope(runner, transaction.source(), transaction, lease);
     }
 
-    static TransactionScope reading(Runs runs, Source snapshot) {
-        return new TransactionScope(runs, snapshot, null, new Lease());
+    public static TransactionScope reading(StatementRunner runner, Source snapshot) {
+        return new TransactionScope(runner, snapshot, null, new Lease(System::nanoTime));
+    }
+
+    /** The rejection of a write that would wait for the transaction whose callback has made it. */
+    public static IbidException nestedWrite() {
+        return new IbidException(
+                ErrorCode.QUERY_EXECUTION,
+                "Attempting to use `ditto.store.execute` while in a transaction scope."
+                        + " Use `transaction.execute` instead, or finish the transaction first");
     }
 
     /** Whether its mutations are refused. */
@@ -45,7 +53,7 @@ public final class TransactionScope {
     /**
      * For a callback that waits for its next statement.
      *
-     * @throws io.ibid.core.error.IbidException {@code store/transaction-timeout} when the transaction has executed nothing for too long
+     * @throws IbidException {@code store/transaction-timeout} when the transaction has executed nothing for too long
      */
     public void requireInTime() {
         lease.requireAlive();
@@ -54,31 +62,27 @@ public final class TransactionScope {
     /**
      * Runs one statement; the caller closes the result. A statement that fails leaves the transaction as it was before it.
      *
-     * @throws io.ibid.core.error.IbidException {@code store/transaction-timeout} when the transaction has executed nothing for too long
+     * @throws IbidException {@code store/transaction-timeout} when the transaction has executed nothing for too long
      *     before, {@code store/transaction-read-only} for a mutation when it only reads, {@code
      *     query/unsupported} for indexes and settings, and whatever is wrong with the statement
      */
     public Result execute(String statement, Value.Struct arguments, ExecuteOptions options) {
-        Request request = runs.begin(statement, options);
+        StatementRun run = runner.begin(statement, arguments, options);
         try {
-            Statement prepared = runs.prepare(request, statement, options);
-            if (writing != null) {
-                writing.setAuthor(options.permissions());
-            }
-            Result result = run(prepared, arguments, runs.limits(options, request));
-            request.end(null);
+            Result result = leased(run);
+            run.finish();
             return result;
         } catch (Throwable e) {
-            request.end(e);
+            run.fail(e);
             throw e;
         }
     }
 
-    private Result run(Statement statement, Value.Struct arguments, StatementLimits limits) {
+    private Result leased(StatementRun run) {
         lease.begin();
         Result result;
         try {
-            result = changeOrRead(statement, arguments, limits);
+            result = changeOrRead(run);
         } catch (Throwable e) {
             lease.end();
             throw e;
@@ -86,14 +90,14 @@ public final class TransactionScope {
         return new LeasedResult(result, lease);
     }
 
-    private Result changeOrRead(Statement statement, Value.Struct arguments, StatementLimits limits) {
+    private Result changeOrRead(StatementRun run) {
         Transaction transaction = writing;
         if (transaction == null) {
-            return statement.execute(source, arguments, limits);
+            return run.readFrom(source);
         }
         transaction.savepoint();
         try {
-            return statement.execute(transaction, arguments, limits);
+            return run.runIn(transaction);
         } catch (Throwable e) {
             transaction.rollbackToSavepoint();
             throw e;

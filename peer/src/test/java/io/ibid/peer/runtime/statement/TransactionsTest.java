@@ -129,7 +129,7 @@ class TransactionsTest {
 
     @Test
     void the_wait_for_the_write_lock_is_not_idle_time() {
-        Lease lease = new Lease();
+        Lease lease = new Lease(System::nanoTime);
         assertThat(lease.expire(0)).isFalse();
         lease.start();
         assertThat(lease.expire(60_000)).isFalse();

@@ -9,42 +9,63 @@ import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.SyncScopes;
-import io.ibid.peer.runtime.thread.StatementThread;
+import io.ibid.core.value.Value;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** What every run of a statement begins with: its preparation, its limits, as the caller and the parameters say. Any thread. */
-final class Runs {
-    private final Database database;
-    private final Rights rights;
-    private final StatementMemory memory;
-
-    Runs(Database database, Rights rights) {
-        this.database = database;
-        this.rights = rights;
-        this.memory = new StatementMemory(
-                database.memory(), () -> bytes(database.parameters().current().get(Catalogue.DQL_TOTAL_MEMORY_MB)));
+/** Prepares and authorizes statements, and gives each run its limits. It starts no thread and never waits, so browsers use it too. Any thread. */
+public final class StatementRunner {
+    /** Provides the stack that the preparation of a deeply nested statement needs. */
+    public interface Preparer {
+        Statement prepare(String text, Supplier<Statement> preparation);
     }
 
-    StatementOptions options(ExecuteOptions how) {
+    private final Database database;
+    private final Rights rights;
+    private final Preparer preparer;
+    private final StatementMemory memory;
+
+    /** @param heapOption how the user enlarges the heap, for error messages; null if there is no way */
+    public StatementRunner(Database database, Rights rights, Preparer preparer, @Nullable String heapOption) {
+        this.database = database;
+        this.rights = rights;
+        this.preparer = preparer;
+        this.memory = new StatementMemory(
+                database.memory(),
+                () -> bytes(database.parameters().current().get(Catalogue.DQL_TOTAL_MEMORY_MB)),
+                heapOption);
+    }
+
+    public Database database() {
+        return database;
+    }
+
+    private StatementOptions options(ExecuteOptions how) {
         StatementSettings settings = database.settings();
         return how.strict() == null ? settings.options() : settings.options(how.strict());
     }
 
-    Statement prepare(String text, ExecuteOptions how) {
-        Statement statement =
-                StatementThread.prepare(text, () -> database.statements().prepare(text, options(how)));
-        return authorize(statement, how);
+    public Statement prepare(String text, ExecuteOptions how) {
+        return authorize(preparer.prepare(text, () -> database.statements().prepare(text, options(how))), how);
     }
 
-    Request begin(String text, ExecuteOptions how) {
-        return database.requests().begin(text, how.caller().requestType());
+    /** Begins a run, which the caller must end. */
+    public StatementRun begin(String text, Value.Struct arguments, ExecuteOptions how) {
+        Request request = database.requests().begin(text, how.caller().requestType());
+        try {
+            Statement statement =
+                    preparer.prepare(text, () -> database.statements().prepare(request, text, options(how)));
+            return new StatementRun(this, authorize(statement, how), arguments, how, request);
+        } catch (Throwable e) {
+            request.end(e);
+            throw e;
+        }
     }
 
-    Statement prepare(Request request, String text, ExecuteOptions how) {
-        Statement statement =
-                StatementThread.prepare(text, () -> database.statements().prepare(request, text, options(how)));
-        return authorize(statement, how);
+    /** A run for an observer, which the history of requests leaves out. */
+    public StatementRun rerun(Statement prepared, Value.Struct arguments, ExecuteOptions how) {
+        return new StatementRun(this, prepared, arguments, how, null);
     }
 
     private Statement authorize(Statement statement, ExecuteOptions how) {
@@ -57,7 +78,7 @@ final class Runs {
     }
 
     /** What the running statements have taken together, bytes. */
-    long memoryBytes() {
+    public long memoryBytes() {
         return memory.usedBytes();
     }
 

@@ -1,0 +1,58 @@
+package io.ibid.peer.runtime.folder;
+
+import static io.ibid.core.threshold.ReplicationThreshold.LOG_BATCH_BYTES;
+
+import io.ibid.core.database.DatabaseConfig;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.settings.Catalogue;
+import io.ibid.core.settings.ParameterValues;
+import io.ibid.core.settings.Parameters;
+import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.core.sync.context.SyncConfig;
+import java.util.Locale;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/** The rules of {@link DatabaseOptions} that need no file system, so that the web engine shares them. */
+public final class DatabaseConfigs {
+    private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
+    private static final Pattern UUID = Pattern.compile("[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}");
+    private static final Set<String> RESERVED = Set.of("api", "_ditto", "docs", "health", "metrics");
+
+    private DatabaseConfigs() {}
+
+    /** Returns the id as it is stored, or throws {@code validation/invalid}. */
+    public static String checkedId(String databaseId) {
+        if (!ID.matcher(databaseId).matches() || RESERVED.contains(databaseId)) {
+            throw new IbidException(
+                    ErrorCode.VALIDATION,
+                    "invalid database id \"" + databaseId + "\": use 1 to 64 letters, digits, _ and -, and none of "
+                            + String.join(", ", new TreeSet<>(RESERVED)));
+        }
+        return UUID.matcher(databaseId).matches() ? databaseId.toLowerCase(Locale.ROOT) : databaseId;
+    }
+
+    /** What the core is opened with. */
+    public static DatabaseConfig of(StoreIdentity identity, Parameters initial, boolean server, boolean isReplicated) {
+        ParameterValues values = initial.current();
+        SyncConfig standard = SyncConfig.of(identity.databaseId(), PeerKey.of(identity.devicePublicKey()), server);
+        long unitBytesMax = values.get(Catalogue.UNIT_BYTES_MAX);
+        SyncConfig sync = new SyncConfig(
+                standard.databaseId(),
+                standard.peerKey(),
+                standard.isServer(),
+                standard.compresses(),
+                values.get(Catalogue.SYNC_BATCH_WINDOW_MS),
+                Math.clamp(values.get(Catalogue.SYNC_FRAME_BYTES_MAX), 0, standard.frameBytesMax()),
+                standard.chunkBytes(),
+                values.get(Catalogue.SYNC_CREDIT_BYTES),
+                standard.stagedBytesInMemoryMax(),
+                values.get(Catalogue.STAGING_BYTES_MAX),
+                isReplicated ? LOG_BATCH_BYTES.cap(unitBytesMax) : unitBytesMax,
+                values.get(Catalogue.TOMBSTONE_TTL_ENABLED) ? values.get(Catalogue.TOMBSTONE_TTL_HOURS) : 0);
+        return new DatabaseConfig(identity, initial, sync);
+    }
+}

@@ -1,0 +1,183 @@
+import type { Connection } from './connection.ts';
+import type { Ditto } from './ditto.ts';
+import { DittoError } from './errors.ts';
+import { Logger } from './logger.ts';
+import { Nesting } from './store/nesting.ts';
+import {
+  type StoreObservationHandler,
+  type StoreObservationHandlerWithSignalNext,
+  StoreObserver,
+} from './store/observer.ts';
+import { WriteRequests } from './store/requests.ts';
+import { type Part, type QueryResult, type Reply, ResultReader } from './store/result.ts';
+import { Transaction, type TransactionOptions } from './store/transaction.ts';
+import { checkQuery, type DQLQueryArguments, encodeArguments, type Untyped } from './values.ts';
+
+/** Runs statements: the store, or a transaction. */
+export interface QueryExecuting {
+  execute<T = Untyped, U extends DQLQueryArguments = DQLQueryArguments>(
+    query: string,
+    args?: U,
+  ): Promise<QueryResult<T>>;
+}
+
+/** A statement that certainly needs no receipt. */
+const SELECT = /^\s*select\b/i;
+
+/** A transaction that is still open this long after `close` is rolled back. */
+const CLOSE_WAIT_MS = 60_000;
+
+/** The documents of this device. */
+export class Store implements QueryExecuting {
+  readonly ditto: Ditto;
+  readonly #connection: Connection;
+  readonly #writes: WriteRequests;
+  readonly #nesting = new Nesting();
+  readonly #observers = new Set<StoreObserver>();
+  readonly #transactions = new Set<Promise<unknown>>();
+
+  /** @internal */
+  constructor(ditto: Ditto, connection: Connection) {
+    this.ditto = ditto;
+    this.#connection = connection;
+    this.#writes = new WriteRequests(connection);
+    keepSettings(connection);
+  }
+
+  /** The observers of this instance that are not cancelled. */
+  get observers(): readonly StoreObserver[] {
+    return Object.freeze([...this.#observers]);
+  }
+
+  /**
+   * Runs a DQL statement. A write is durable when the promise resolves. Statements take effect in the order of their calls, even if none is
+   * awaited, and consecutive writes then share their fsyncs.
+   */
+  execute<T = Untyped, U extends DQLQueryArguments = DQLQueryArguments>(
+    query: string,
+    args?: U,
+  ): Promise<QueryResult<T>> {
+    const result = this.#execute<T>(query, args);
+    return this.#nesting.isInside ? this.#nesting.resumeInside(result) : result;
+  }
+
+  async #execute<T>(query: string, args: DQLQueryArguments | undefined): Promise<QueryResult<T>> {
+    this.#requireOpen();
+    checkQuery(query);
+    const call = { query, args: encodeArguments(args), isNested: this.#nesting.isInside };
+    const reader = new ResultReader<T>();
+    const onPart = (part: Part) => reader.add(part);
+    const reply = SELECT.test(query)
+      ? this.#connection.request<Reply>('store.execute', call, onPart)
+      : this.#writes.send<Reply>('store.execute', call, onPart);
+    return reader.takeResult(await reply);
+  }
+
+  /**
+   * Calls the handler with the result of a SELECT soon, and after each change of it. A slow handler skips states. Results of over 1,000 rows
+   * share their unchanged items with the result before, so do not modify their values.
+   *
+   * The query is checked in a worker, so its errors come later, to `onError` or else to the log. An invalid query cancels the observer. One
+   * that fails on the data runs again after the next change.
+   */
+  registerObserver<T = Untyped, U extends DQLQueryArguments = DQLQueryArguments>(
+    query: string,
+    handler: StoreObservationHandler<T>,
+    args?: U,
+    onError?: (error: DittoError) => void,
+  ): StoreObserver<T, U> {
+    requireFunction(handler, 'The second argument of registerObserver');
+    const signalling: StoreObservationHandlerWithSignalNext<T> = (result, signalNext) => {
+      signalNext();
+      return handler(result);
+    };
+    return this.registerObserverWithSignalNext(query, signalling, args, onError);
+  }
+
+  /** As {@link registerObserver}, but each further result waits until the handler has called `signalNext` or has thrown. */
+  registerObserverWithSignalNext<T = Untyped, U extends DQLQueryArguments = DQLQueryArguments>(
+    query: string,
+    handler: StoreObservationHandlerWithSignalNext<T>,
+    args?: U,
+    onError?: (error: DittoError) => void,
+  ): StoreObserver<T, U> {
+    this.#requireOpen();
+    requireFunction(handler, 'The second argument of registerObserverWithSignalNext');
+    const onCancel = () => this.#observers.delete(observer);
+    const observer: StoreObserver<T, U> = new StoreObserver(this.ditto, this.#connection, {
+      query,
+      args,
+      handler,
+      onError,
+      onCancel,
+    });
+    this.#observers.add(observer);
+    return observer;
+  }
+
+  /**
+   * Runs `scope` in a transaction, and resolves with its value once the commit is durable. Returning `'rollback'` or throwing undoes it.
+   *
+   * The writes of all tabs wait for a read-write transaction, so `scope` must not await a write of the store itself. The error
+   * `store/transaction-timeout` means that nothing was written, and that the transaction may be run again: it was idle for
+   * `transaction_idle_timeout_seconds`, or the tab that ran the database went away.
+   */
+  async transaction<T = Untyped>(
+    scope: (transaction: Transaction) => T | Promise<T>,
+    options?: TransactionOptions,
+  ): Promise<T> {
+    this.#requireOpen();
+    requireFunction(scope, 'The first argument of transaction');
+    const context = { store: this, connection: this.#connection, writes: this.#writes, nesting: this.#nesting };
+    const outcome = Transaction.run(context, scope, options ?? {});
+    this.#transactions.add(outcome);
+    try {
+      return await outcome;
+    } finally {
+      this.#transactions.delete(outcome);
+    }
+  }
+
+  /** @internal Cancels the observers, and lets the open transactions finish. */
+  async close(): Promise<void> {
+    for (const observer of this.#observers) {
+      observer.cancel();
+    }
+    this.#writes.close();
+    if (this.#transactions.size === 0 || this.#nesting.isInside) {
+      return;
+    }
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, CLOSE_WAIT_MS);
+      Promise.allSettled(this.#transactions).then(() => {
+        clearTimeout(timer);
+        resolve();
+      });
+    });
+  }
+
+  #requireOpen(): void {
+    if (this.ditto.isClosed && !this.#nesting.isInside) {
+      throw new DittoError('store/closed', `The database in ${this.ditto.absolutePersistenceDirectory} is closed`);
+    }
+  }
+}
+
+/** Holds a copy of what ALTER SYSTEM has set. It must be the connection's first call, so that a new leader has the scopes before it syncs. */
+function keepSettings(connection: Connection): void {
+  let changes: Uint8Array | undefined;
+  connection.watch<Uint8Array>(
+    'store.settings',
+    () => ({ changes }),
+    (latest) => {
+      changes = latest;
+    },
+    (error) => Logger.error(`Restoring the system parameters failed: ${error.message}`),
+  );
+}
+
+function requireFunction(value: unknown, subject: string): void {
+  if (typeof value !== 'function') {
+    throw new DittoError('validation/type-mismatch', `${subject} must be a function, but its type is ${typeof value}`);
+  }
+}

@@ -1,0 +1,56 @@
+import type { Connection } from '../connection.ts';
+import { messageOf } from '../errors.ts';
+import { Logger } from '../logger.ts';
+import type { Part } from './result.ts';
+
+/** The next write removes the receipts at no cost, so a request of its own waits this long for one. */
+const SETTLE_DELAY_MS = 1000;
+
+/** @internal Numbers the requests that may write, so that the engine can recognize a retry, and tells it which receipts it may drop. */
+export class WriteRequests {
+  readonly #connection: Connection;
+  readonly #unanswered = new Set<number>();
+  #next = 1;
+  /** All requests below this number have their replies. */
+  #settled = 1;
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #isClosed = false;
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  send<T>(method: string, args: object, onPart?: (part: Part) => void): Promise<T> {
+    const sequence = this.#next++;
+    this.#unanswered.add(sequence);
+    const reply = this.#connection.request<T>(method, { ...args, sequence, settled: this.#settled }, onPart);
+    const onAnswer = () => this.#onAnswer(sequence);
+    reply.then(onAnswer, onAnswer);
+    return reply;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    if (this.#timer !== undefined) {
+      this.#settle();
+    }
+  }
+
+  #onAnswer(sequence: number): void {
+    this.#unanswered.delete(sequence);
+    while (this.#settled < this.#next && !this.#unanswered.has(this.#settled)) {
+      this.#settled++;
+    }
+    if (!this.#isClosed) {
+      this.#timer ??= setTimeout(() => this.#settle(), SETTLE_DELAY_MS);
+    }
+  }
+
+  #settle(): void {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#connection
+      .request('store.settle', { settled: this.#settled })
+      .catch((thrown) => Logger.debug(`Removing receipts failed, and they will expire: ${messageOf(thrown)}`));
+  }
+}
