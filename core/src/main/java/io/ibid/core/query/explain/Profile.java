@@ -3,7 +3,9 @@ package io.ibid.core.query.explain;
 import io.ibid.core.query.data.ComputedRow;
 import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.expression.Limits;
+import io.ibid.core.value.Sha256;
 import io.ibid.core.value.Value;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
@@ -39,7 +41,7 @@ public final class Profile {
                 .put("start", Value.of(Instant.ofEpochMilli(limits.nowMs()).toString()))
                 .build();
         Value.Struct profile = Value.Struct.builder()
-                .put("_id", Value.of(UUID.nameUUIDFromBytes(seed).toString()))
+                .put("_id", Value.of(idOf(seed).toString()))
                 .put("database_id", Value.of(origin.databaseId()))
                 .put(
                         "directives",
@@ -55,5 +57,11 @@ public final class Profile {
                 .build();
         return new ComputedRow(
                 Value.Struct.builder().put("~request_profile", profile).build());
+    }
+
+    /** A name-based UUID of version 8 (RFC 9562). Version 3 needs MD5, which browsers lack. */
+    private static UUID idOf(byte[] name) {
+        ByteBuffer hash = ByteBuffer.wrap(Sha256.digest().digest(name));
+        return new UUID(hash.getLong() & ~0xf000L | 0x8000L, hash.getLong() >>> 2 | Long.MIN_VALUE);
     }
 }

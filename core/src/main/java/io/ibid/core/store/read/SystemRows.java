@@ -36,8 +36,7 @@ public final class SystemRows implements SystemTarget {
         ALIASES.put("dql_indexes", INDEXES);
     }
 
-    private final ConcurrentSkipListMap<String, SystemCollection> registered =
-            new ConcurrentSkipListMap<>(ValueOrder.KEYS);
+    private final SortedMap<String, SystemCollection> registered = new ConcurrentSkipListMap<>(ValueOrder.KEYS);
 
     /** The name of the collection that this name or alias means. */
     public static String canonicalName(String given) {

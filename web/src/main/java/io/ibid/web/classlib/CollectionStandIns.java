@@ -1,0 +1,98 @@
+package io.ibid.web.classlib;
+
+import io.ibid.core.platform.CollectionBackports;
+import io.ibid.core.platform.StaticOf;
+import java.util.AbstractMap;
+import java.util.AbstractSet;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
+
+/** Collections and streams. */
+public final class CollectionStandIns {
+    private static final Set<Object> EMPTY_SET = new AbstractSet<>() {
+        @Override
+        public int size() {
+            return 0;
+        }
+
+        @Override
+        public Iterator<Object> iterator() {
+            return Collections.emptyIterator();
+        }
+    };
+
+    private static final Map<Object, Object> EMPTY_MAP = new AbstractMap<>() {
+        @Override
+        public Set<Entry<Object, Object>> entrySet() {
+            return Collections.emptySet();
+        }
+    };
+
+    private CollectionStandIns() {}
+
+    /** TeaVM's empty collections throw in {@code remove} and {@code clear}, where the JDK's do nothing. */
+    @StaticOf(Collections.class)
+    public static Map<?, ?> emptyMap() {
+        return EMPTY_MAP;
+    }
+
+    @StaticOf(Collections.class)
+    public static Set<?> emptySet() {
+        return EMPTY_SET;
+    }
+
+    /** The sorted collections below do not reject changes. The same callers run on the JVM, where they do. */
+    @StaticOf(Collections.class)
+    public static SortedMap<?, ?> emptySortedMap() {
+        return new TreeMap<>();
+    }
+
+    @StaticOf(Collections.class)
+    public static NavigableMap<?, ?> emptyNavigableMap() {
+        return new TreeMap<>();
+    }
+
+    @StaticOf(Collections.class)
+    public static SortedSet<?> emptySortedSet() {
+        return new TreeSet<>();
+    }
+
+    @StaticOf(Collections.class)
+    public static SortedMap<?, ?> unmodifiableSortedMap(SortedMap<?, ?> map) {
+        return map;
+    }
+
+    @StaticOf(Collections.class)
+    public static SortedSet<?> unmodifiableSortedSet(SortedSet<?> set) {
+        return set;
+    }
+
+    /** An iterator over TeaVM's stream repeats the first bit for ever. */
+    public static IntStream stream(BitSet bits) {
+        int[] positions = new int[bits.cardinality()];
+        for (int i = 0; i < positions.length; i++) {
+            positions[i] = bits.nextSetBit(i == 0 ? 0 : positions[i - 1] + 1);
+        }
+        return IntStream.of(positions);
+    }
+
+    @StaticOf(ConcurrentHashMap.class)
+    public static Set<?> newKeySet() {
+        return Collections.newSetFromMap(new ConcurrentHashMap<>());
+    }
+
+    @StaticOf(CollectionBackports.class)
+    public static Set<?> keySet(ConcurrentHashMap<?, ?> map) {
+        return map.keySet();
+    }
+}

@@ -1,0 +1,105 @@
+package io.ibid.web.compiler;
+
+import io.ibid.web.classlib.TextStandIns;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.teavm.model.AccessLevel;
+import org.teavm.model.ClassHierarchy;
+import org.teavm.model.ClassHolder;
+import org.teavm.model.Instruction;
+import org.teavm.model.MethodDescriptor;
+import org.teavm.model.MethodHolder;
+import org.teavm.model.MethodReference;
+import org.teavm.model.ValueType;
+import org.teavm.model.emit.ProgramEmitter;
+import org.teavm.model.emit.ValueEmitter;
+import org.teavm.model.instructions.InvokeInstruction;
+
+/** The changes that a stand-in cannot express, because they touch what is private. */
+final class LibraryPatches {
+    private LibraryPatches() {}
+
+    static void apply(ClassHolder type, ClassHierarchy hierarchy) {
+        switch (type.getName()) {
+            case "io.ibid.core.platform.Intrinsics" ->
+                ProgramEmitter.create(method(type, "fastest"), hierarchy)
+                        .construct(type.getName())
+                        .returnValue();
+            case "java.lang.AbstractStringBuilder" -> useExactDoubles(type, hierarchy);
+            // After a removal has moved the rest to the left, the iterator steps to the right.
+            case "java.util.ArrayDeque$1" -> renameCall(method(type, "remove"), "modInc", "modDec");
+            case "java.lang.String" -> addLatin1Constructor(type, hierarchy);
+            case "org.slf4j.LoggerFactory" -> type.removeMethod(method(type, "<clinit>"));
+            default -> {}
+        }
+        for (MethodHolder method : type.getMethods()) {
+            for (Instruction instruction : Instructions.of(method.getProgram())) {
+                if (instruction instanceof InvokeInstruction call) {
+                    widenKeySet(call);
+                }
+            }
+        }
+    }
+
+    /** Every concatenation of a double ends in this method, which now calls the stand-in of {@link Double#toString}. */
+    private static void useExactDoubles(ClassHolder builder, ClassHierarchy hierarchy) {
+        ValueType self = ValueType.object(builder.getName());
+        ProgramEmitter body = ProgramEmitter.create(
+                builder.getMethod(new MethodDescriptor("insert", ValueType.INTEGER, ValueType.DOUBLE, self)),
+                hierarchy);
+        ValueEmitter text = body.invoke(Double.class, "toString", String.class, body.var(2, double.class));
+        body.var(0, self)
+                .invokeSpecial("insert", self, body.var(1, int.class), text)
+                .returnValue();
+    }
+
+    private static void renameCall(MethodHolder method, String from, String to) {
+        for (Instruction instruction : Instructions.of(method.getProgram())) {
+            if (instruction instanceof InvokeInstruction call
+                    && call.getMethod().getName().equals(from)) {
+                call.setMethod(new MethodReference(
+                        call.getMethod().getClassName(), to, call.getMethod().getSignature()));
+                return;
+            }
+        }
+        throw new IllegalStateException(method.getReference() + " no longer calls " + from + ": review its patch");
+    }
+
+    private static MethodHolder method(ClassHolder type, String name) {
+        return type.getMethods().stream()
+                .filter(method -> method.getName().equals(name))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalStateException(type.getName() + " no longer has " + name + ": review its patch"));
+    }
+
+    /** The concurrent maps return plain sets of keys here. */
+    private static void widenKeySet(InvokeInstruction call) {
+        MethodReference callee = call.getMethod();
+        if (callee.getClassName().equals(ConcurrentHashMap.KeySetView.class.getName())) {
+            call.setMethod(new MethodReference(Set.class.getName(), callee.getDescriptor()));
+        } else if (callee.getReturnType().isObject(ConcurrentHashMap.KeySetView.class)) {
+            ValueType[] signature = callee.getSignature();
+            signature[signature.length - 1] = ValueType.parse(Set.class);
+            call.setMethod(new MethodReference(callee.getClassName(), callee.getName(), signature));
+        }
+    }
+
+    private static void addLatin1Constructor(ClassHolder string, ClassHierarchy hierarchy) {
+        MethodHolder constructor = new MethodHolder(
+                new MethodDescriptor("<init>", byte[].class, int.class, int.class, int.class, void.class));
+        constructor.setLevel(AccessLevel.PUBLIC);
+        string.addMethod(constructor);
+        ProgramEmitter body = ProgramEmitter.create(constructor, hierarchy);
+        ValueEmitter characters = body.invoke(
+                TextStandIns.class,
+                "widen",
+                char[].class,
+                body.var(1, byte[].class),
+                body.var(2, int.class),
+                body.var(3, int.class),
+                body.var(4, int.class));
+        body.var(0, String.class).invokeSpecial(String.class, "<init>", characters);
+        body.exit();
+    }
+}
