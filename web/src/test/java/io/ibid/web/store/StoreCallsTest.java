@@ -1,0 +1,61 @@
+package io.ibid.web.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.query.execution.Settings;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.web.engine.TestCalls.Sent;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class StoreCallsTest {
+    private final Tabs tabs = new Tabs();
+
+    @Test
+    void queued_writes_share_their_fsyncs() {
+        tabs.leader.host.settle();
+        for (int i = 0; i < 200; i++) {
+            tabs.execute("INSERT INTO c DOCUMENTS ({})");
+        }
+        Sent count = tabs.execute("SELECT COUNT(*) AS n FROM c");
+        // A turn has one fsync at most.
+        for (int turn = 0; turn < 5; turn++) {
+            tabs.leader.host.step();
+        }
+        assertThat(count.hasEnded()).isTrue();
+        assertThat(Tabs.n(count)).isEqualTo(200);
+    }
+
+    @Test
+    void the_newest_settings_reach_the_next_leader() {
+        Sent watch = tabs.send("b", "store.settings", Value.Struct.EMPTY);
+        tabs.execute("ALTER SYSTEM SET tombstone_ttl_hours = 5");
+        tabs.execute("ALTER SYSTEM SET transaction_idle_timeout_seconds = 5");
+        Value stale = watch.events().getLast();
+        tabs.execute("ALTER SYSTEM SET tombstone_ttl_hours = 7");
+        tabs.execute("ALTER SYSTEM RESET transaction_idle_timeout_seconds");
+        Value newest = watch.events().getLast();
+        tabs.cutPower(1);
+        for (Value copy : List.of(stale, newest, stale)) {
+            tabs.send("b", "store.settings", Value.Struct.EMPTY.with("changes", copy));
+        }
+        tabs.leader.host.settle();
+        assertThat(tabs.leader.engine.database().parameters().notStandard())
+                .containsExactly(new Settings.Setting("tombstone_ttl_hours", Value.of(7), null));
+    }
+
+    @Test
+    void an_observer_sends_only_changed_rows_and_only_when_asked() {
+        tabs.execute("INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1}), ({'_id': 2, 'n': 2}), ({'_id': 3, 'n': 3})");
+        Sent observer = tabs.send("a", "store.observe", Tabs.query("SELECT * FROM c ORDER BY n"));
+        assertThat(Tabs.rows(observer.events().getFirst())).hasSize(3);
+        tabs.execute("UPDATE c SET n = 4 WHERE _id = 1").reply();
+        tabs.execute("UPDATE c SET n = 5 WHERE _id = 1").reply();
+        assertThat(observer.events()).hasSize(1);
+        tabs.send("a", "store.next", Value.Struct.EMPTY.with("observer", Value.of(observer.id())));
+        assertThat(observer.events()).hasSize(2);
+        assertThat(Tabs.rows(observer.events().getLast())).containsExactly(Json.parse("{\"_id\": 1, \"n\": 5}"));
+        assertThat(Tabs.field(observer.events().getLast(), "runs")).isEqualTo(Json.parse("[1, 3]"));
+    }
+}

@@ -1,0 +1,70 @@
+package io.ibid.web.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Value;
+import io.ibid.web.TestEngine;
+import io.ibid.web.disk.ModelFiles;
+import io.ibid.web.engine.TestCalls.Sent;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/** The pages of one database, whose leader a test can replace. */
+final class Tabs {
+    private static final Value.Struct OPTIONS = Value.Struct.EMPTY.with("databaseID", Value.of("shop"));
+
+    private record Request(String client, String method, Value.Struct arguments) {}
+
+    private final List<Request> requests = new ArrayList<>();
+    ModelFiles files = new ModelFiles();
+    TestEngine leader = new TestEngine(OPTIONS, files);
+
+    static Value.Struct query(String text) {
+        return Value.Struct.EMPTY.with("query", Value.of(text));
+    }
+
+    static Value field(Value struct, String name) {
+        return ((Value.Struct) struct).get(name);
+    }
+
+    static List<Value> rows(Value message) {
+        List<Value> rows = new ArrayList<>();
+        ByteReader in = new ByteReader(((Value.Binary) field(message, "rows")).bytes());
+        while (in.remaining() > 0) {
+            rows.add(Cbor.decode(in.bytes(in.fixed32())));
+        }
+        return rows;
+    }
+
+    /** The field {@code n} of the only row. */
+    static long n(Sent call) {
+        assertThat(rows(call.reply())).hasSize(1);
+        return ((Value.Int) field(rows(call.reply()).getFirst(), "n")).value();
+    }
+
+    Sent send(String client, String method, Value.Struct arguments) {
+        requests.add(new Request(client, method, arguments));
+        return leader.page.send(client, requests.size(), method, arguments);
+    }
+
+    Sent resend(Sent call) {
+        Request request = requests.get((int) call.id() - 1);
+        return leader.page.send(request.client(), call.id(), request.method(), request.arguments());
+    }
+
+    Sent execute(String text) {
+        return execute("a", text);
+    }
+
+    Sent execute(String client, String text) {
+        return send(client, "store.execute", query(text));
+    }
+
+    void cutPower(long seed) {
+        files = files.afterPowerCut(new Random(seed));
+        leader = new TestEngine(OPTIONS, files);
+    }
+}
