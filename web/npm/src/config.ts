@@ -5,6 +5,8 @@ import { DittoError } from './errors.ts';
 export interface DittoConfigConnectServer {
   mode: 'server';
   url: string;
+  /** In Node, a PEM file with the only CAs to trust, such as the server's `ca.pem`. */
+  serverCaFile?: string;
 }
 
 /** Has no server. */
@@ -98,6 +100,8 @@ export function checkedCopy(config: DittoConfig): DittoConfig {
   expect(isObject(connect), 'config.connect', connect, "an object such as { mode: 'server', url }");
   if (connect.mode === 'server') {
     expect(isText(connect.url), 'config.connect.url', connect.url, "a string with the server's URL");
+    const { serverCaFile: file } = connect;
+    expect(file == null || isText(file), 'config.connect.serverCaFile', file, 'a path');
   } else {
     const { mode, privateKey } = connect;
     expect(mode === 'smallPeersOnly', 'config.connect.mode', mode, "'server' or 'smallPeersOnly'");

@@ -1,12 +1,17 @@
+import { Authenticator } from './authenticator.ts';
 import { Client } from './client/client.ts';
 import { checkedCopy, DittoConfig } from './config.ts';
 import { keyBytes } from './encryption-key.ts';
-import { messageOf } from './errors.ts';
+import { DittoError, messageOf } from './errors.ts';
 import { loadEngine, platform, requireSupport } from './init.ts';
 import { Logger } from './logger.ts';
+import type { Observer } from './observer.ts';
 import { VERSION } from './protocol.ts';
 import { DittoStorage } from './storage.ts';
 import { Store } from './store.ts';
+import { Sync } from './sync.ts';
+import type { TransportConfig } from './transport-config.ts';
+import { type TransportConditionHandler, Transports } from './transports.ts';
 import type { OpenOptions } from './worker/wasm.ts';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
@@ -31,6 +36,7 @@ export class Ditto {
   static async open(config: DittoConfig = DittoConfig.default): Promise<Ditto> {
     const ditto = new Ditto(config);
     await ditto.#connection.opened;
+    await ditto.auth.ready;
     return ditto;
   }
 
@@ -46,8 +52,11 @@ export class Ditto {
   /** In a browser, the name of the database in the origin's storage. */
   readonly absolutePersistenceDirectory: string;
   readonly store: Store;
+  readonly sync: Sync;
+  readonly auth: Authenticator;
   readonly storage: DittoStorage;
   readonly #connection: Client;
+  readonly #transports: Transports;
   #closing: Promise<void> | undefined;
 
   private constructor(config: DittoConfig) {
@@ -60,7 +69,63 @@ export class Ditto {
     this.#connection = connection;
     // The store makes the first call, which restores the system parameters at a new leader.
     this.store = new Store(this, connection);
+    this.sync = new Sync(this, connection);
+    this.auth = new Authenticator(this, connection);
+    this.#transports = new Transports(connection);
     this.storage = new DittoStorage(connection);
+  }
+
+  /** Frozen. Change it with {@link updateTransportConfig}. */
+  get transportConfig(): TransportConfig {
+    return this.#transports.config;
+  }
+
+  /** Takes effect at once, also while sync is active. */
+  setTransportConfig(config: TransportConfig): void {
+    this.#transports.configure(config);
+  }
+
+  /** Lets `update` change a copy of the configuration, and sets that. */
+  updateTransportConfig(update: (config: TransportConfig) => void): this {
+    const config = this.transportConfig.copy();
+    update(config);
+    this.setTransportConfig(config);
+    return this;
+  }
+
+  /** Reports the present conditions soon, and then each change. The source `WebSocket` is the connection to the server. */
+  observeTransportConditions(handler: TransportConditionHandler): Observer {
+    return this.#transports.observe(handler);
+  }
+
+  /** The same as `sync.start()`. */
+  startSync(): void {
+    this.sync.start();
+  }
+
+  /** The same as `sync.stop()`. */
+  stopSync(): void {
+    this.sync.stop();
+  }
+
+  /** The same as `sync.isActive`. */
+  get isSyncActive(): boolean {
+    return this.sync.isActive;
+  }
+
+  /** Has nothing to do, because Ibid never syncs with Ditto 3. */
+  async disableSyncWithV3(): Promise<void> {}
+
+  /** Accepts any token that is not blank. Ibid needs no licence. */
+  setOfflineOnlyLicenseToken(token: string): void {
+    if (typeof token !== 'string' || token.trim() === '') {
+      throw new DittoError('activation/license-token-verification-failed');
+    }
+  }
+
+  /** Always true. */
+  get isActivated(): boolean {
+    return true;
   }
 
   get isClosed(): boolean {
@@ -77,6 +142,7 @@ export class Ditto {
   }
 
   async #close(): Promise<void> {
+    this.sync.close();
     await this.store.close();
     await this.#connection.close();
   }

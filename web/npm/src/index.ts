@@ -1,4 +1,10 @@
 export {
+  type AuthenticationExpirationHandler,
+  type AuthenticationStatus,
+  Authenticator,
+  type LoginResult,
+} from './authenticator.ts';
+export {
   DittoConfig,
   type DittoConfigConnect,
   type DittoConfigConnectServer,
@@ -24,4 +30,17 @@ export {
   type TransactionOptions,
 } from './store/transaction.ts';
 export { type QueryExecuting, Store } from './store.ts';
+export { Sync } from './sync.ts';
+export { SyncSubscription } from './sync-subscription.ts';
+export {
+  TransportConfig,
+  type TransportConfigConnect,
+  type TransportConfigGlobal,
+  type TransportConfigLan,
+  type TransportConfigListen,
+  type TransportConfigListenHTTP,
+  type TransportConfigListenTCP,
+  type TransportConfigPeerToPeer,
+} from './transport-config.ts';
+export type { ConditionSource, TransportCondition, TransportConditionHandler } from './transports.ts';
 export type { DQLQueryArguments, DQLQueryArgumentValue } from './values.ts';

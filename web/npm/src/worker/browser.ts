@@ -1,10 +1,12 @@
 /** The worker of a tab. It follows the leading worker of its database, until it is elected itself. */
+
 import { decode } from '../cbor.ts';
 import { messageOf } from '../errors.ts';
 import { names, type Start, type ToPage, type ToWorker } from '../protocol.ts';
 import { openDisk } from './disk-browser.ts';
 import { announce, campaign, tryHold } from './election.ts';
 import { Leader } from './leader.ts';
+import { openNetwork } from './network-browser.ts';
 import { Follower, serveFollowers, termsOf } from './relay.ts';
 import { type OpenOptions, openEngine } from './wasm.ts';
 
@@ -34,7 +36,7 @@ function crash(start: Start, event: Event, cause: unknown): void {
 }
 
 function lead(start: Start): Leader {
-  role = new Leader(start, openEngine(start, { openDisk }), toPage);
+  role = new Leader(start, openEngine(start, { openNetwork, openDisk }), toPage);
   return role;
 }
 

@@ -5,6 +5,7 @@ import { DittoError, engineError, messageOf } from '../errors.ts';
 import type { Answer, Failure, Start } from '../protocol.ts';
 import type { Disk } from './files.ts';
 import { createLoop } from './loop.ts';
+import type { Network } from './network.ts';
 
 /** What the engine is opened with. It gets these as a CBOR struct. */
 export interface OpenOptions {
@@ -34,6 +35,7 @@ export interface Engine extends Pick<Exports, 'call' | 'cancel' | 'disconnect'> 
 /** The parts of the engine's host that differ between a browser and Node. */
 export interface HostParts {
   openDisk(directory: string): Promise<Disk>;
+  openNetwork(connect: DittoConfigConnect): Network;
 }
 
 /** In the order of `Calls.Kind`. */
@@ -53,6 +55,7 @@ export async function openEngine(start: Start, parts: HostParts): Promise<Engine
     };
     const host = {
       loop: createLoop(),
+      network: parts.openNetwork(options.connect),
       files: disk.files,
       crypto: disk.crypto,
       post(client: string, id: number, kind: 0 | 1 | 2, body: Uint8Array) {

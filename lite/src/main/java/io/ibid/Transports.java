@@ -179,7 +179,7 @@ final class Transports {
         for (String url : now.getConnect().getWebsocketUrls()) {
             ServerAddress address = ServerAddress.parse(url);
             if (!address.toString().equals(server)) {
-                database.sync().logins().useAsGuest(address, Logins.DEVELOPMENT, "development");
+                database.sync().logins().useAsGuest(address, Logins.DEVELOPMENT, Logins.GUEST_TOKEN);
                 dialled.add(address.toString());
             }
         }

@@ -8,13 +8,17 @@ import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseConfigs;
+import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.web.disk.DatabaseFolder;
 import io.ibid.web.disk.HostCrypto;
 import io.ibid.web.disk.HostFiles;
 import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;
 import io.ibid.web.store.StoreCalls;
+import io.ibid.web.sync.Network;
+import io.ibid.web.sync.SyncCalls;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** One open database on the thread of a worker. This class only connects the parts, and closes them in order. */
@@ -29,17 +33,17 @@ public final class Engine {
     private final DatabaseFolder folder;
     private final Database database;
     private final StoreCalls store;
+    private final SyncCalls sync;
 
     /** @param options what the page has configured, such as {@code databaseID} */
-    public Engine(Loop loop, Calls calls, HostFiles files, HostCrypto crypto, Value.Struct options) {
+    public Engine(Loop loop, Calls calls, HostFiles files, HostCrypto crypto, Network network, Value.Struct options) {
         this.loop = loop;
         this.calls = calls;
         String databaseId = DatabaseConfigs.checkedId(((Value.Text) options.get("databaseID")).value());
         Parameters parameters = parameters(options);
+        ServerAddress server = serverOf(options);
         byte[] encryptionKey = options.get("encryptionKey") instanceof Value.Binary key ? key.bytes() : null;
         this.folder = new DatabaseFolder(files, crypto, databaseId, encryptionKey, loop, new MemoryBudget(HEAP_BYTES));
-
-        Links links = (address, dialler) -> loop.execute(() -> dialler.failed("there is no network"));
 
         Env env = new Env(
                 loop,
@@ -48,7 +52,7 @@ public final class Engine {
                 loop,
                 loop,
                 loop.fsyncs(),
-                links,
+                this::dial,
                 folder.deviceKey(),
                 folder.blobs(),
                 folder.durable(),
@@ -59,8 +63,24 @@ public final class Engine {
         folder.register(calls);
         this.store = new StoreCalls(database, loop);
         store.register(calls);
+        SyncCalls.Device signer =
+                new SyncCalls.Device(folder.deviceKey().peerKey(), folder.deviceKey()::signInDer, folder.logins());
+        this.sync = new SyncCalls(loop, network, database, signer, server);
+        sync.register(calls);
         loop.onFailure(this::stopWrites);
         loop.execute(database.indexing()::resume);
+    }
+
+    private void dial(String address, Links.Dialler dialler) {
+        sync.dial(address, dialler);
+    }
+
+    private static @Nullable ServerAddress serverOf(Value.Struct options) {
+        return options.get("connect") instanceof Value.Struct connect
+                        && connect.get("mode").equals(Value.of("server"))
+                        && connect.get("url") instanceof Value.Text(String url)
+                ? ServerAddress.parse(url)
+                : null;
     }
 
     private static Parameters parameters(Value.Struct options) {

@@ -5,12 +5,14 @@ import io.ibid.web.disk.JvmCrypto;
 import io.ibid.web.disk.ModelFiles;
 import io.ibid.web.engine.TestCalls;
 import io.ibid.web.engine.TestLoop;
+import io.ibid.web.sync.FakeNetwork;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /** An engine on the test's thread. */
 public final class TestEngine implements AutoCloseable {
     public final TestLoop host = new TestLoop();
     public final TestCalls page = new TestCalls(host);
+    public final FakeNetwork network = new FakeNetwork();
     public final Engine engine;
 
     public TestEngine() {
@@ -22,7 +24,7 @@ public final class TestEngine implements AutoCloseable {
     }
 
     public TestEngine(Value.Struct options, ModelFiles files) {
-        engine = new Engine(host.loop(), page.calls(), files, new JvmCrypto(), options);
+        engine = new Engine(host.loop(), page.calls(), files, new JvmCrypto(), network, options);
     }
 
     @Override

@@ -18,4 +18,9 @@ public record Inflow(long bytes, long silentMs) {
     public static long transferMs(long bytes) {
         return bytes * 1_000 / SLOWEST_BYTES_PER_SECOND;
     }
+
+    /** The inverse of {@link #transferMs}. */
+    public static long bytesIn(long transferMs) {
+        return transferMs * SLOWEST_BYTES_PER_SECOND / 1_000;
+    }
 }

@@ -13,6 +13,9 @@ public interface Host extends JSObject {
     LoopBinding.JsLoop getLoop();
 
     @JSProperty
+    NetworkBinding.JsNetwork getNetwork();
+
+    @JSProperty
     JsFiles.Host getFiles();
 
     @JSProperty

@@ -29,7 +29,13 @@ public final class Main {
             running = new Running(
                     loop,
                     calls,
-                    new Engine(loop, calls, new JsFiles(host.getFiles()), new JsCrypto(host.getCrypto()), options));
+                    new Engine(
+                            loop,
+                            calls,
+                            new JsFiles(host.getFiles()),
+                            new JsCrypto(host.getCrypto()),
+                            new NetworkBinding(host.getNetwork()),
+                            options));
             return null;
         } catch (RuntimeException | Error e) {
             loop.close();

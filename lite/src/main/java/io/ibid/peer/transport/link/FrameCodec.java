@@ -17,6 +17,14 @@ public final class FrameCodec {
 
     private static final int LZ4 = 1;
 
+    /** Checks that a WebSocket message has the size of a frame. */
+    public static void checkMessage(byte[] message) throws FrameException {
+        if (message.length < PREFIX_BYTES || message.length > LINK_FRAME_BYTES.value()) {
+            throw new FrameException("a WebSocket message of " + message.length + " bytes is too "
+                    + (message.length < PREFIX_BYTES ? "short" : "long") + " for a frame");
+        }
+    }
+
     /** The frame with its messages compressed, or the same array when that does not make it shorter. */
     public byte[] compress(byte[] frame) {
         int length = frame.length - PREFIX_BYTES;

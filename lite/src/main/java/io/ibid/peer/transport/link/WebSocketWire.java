@@ -70,8 +70,8 @@ public final class WebSocketWire implements Wire {
             }
             return null;
         }
-        if (frame != null && frame.length < FrameCodec.PREFIX_BYTES) {
-            throw new FrameException("a WebSocket message of " + frame.length + " bytes is too short for a frame");
+        if (frame != null) {
+            FrameCodec.checkMessage(frame);
         }
         return frame;
     }

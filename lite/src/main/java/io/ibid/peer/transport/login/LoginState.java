@@ -36,6 +36,11 @@ public final class LoginState {
         return logins.valid(server);
     }
 
+    /** Whether somebody has logged in and not out. The login may have expired. */
+    public boolean hasLogin() {
+        return logins.get(server) != null;
+    }
+
     /** Until a login or a named provider shows that the server is one for development, it is assumed to have a provider. */
     public boolean requiresCredentials() {
         Login last = logins.get(server);

@@ -33,6 +33,9 @@ public final class Logins {
     /** The provider of servers in development: one shared token for everybody. */
     public static final String DEVELOPMENT = "__playgroundProvider";
 
+    /** The development token with which a device logs in at a further WebSocket URL. */
+    public static final String GUEST_TOKEN = "development";
+
     /** The {@code error.code} with which a server rejects a login for a database that it does not serve. */
     public static final String UNKNOWN_DATABASE = "unknown-database";
 

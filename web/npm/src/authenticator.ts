@@ -1,0 +1,169 @@
+import type { Connection, Watch } from './connection.ts';
+import type { Ditto } from './ditto.ts';
+import { DittoError, engineError, messageOf } from './errors.ts';
+import { callHandler, Logger } from './logger.ts';
+import { Observer } from './observer.ts';
+import type { Failure } from './protocol.ts';
+
+export type AuthenticationStatus = { isAuthenticated: boolean; userID: string | null };
+
+/** `clientInfo` is the provider's JSON for the app, which a failed login may have too. */
+export type LoginResult = { clientInfo: string | null; error: DittoError | null };
+
+/** Is expected to log in. `timeUntilExpiration` is in seconds, and 0 while nobody is logged in. */
+export type AuthenticationExpirationHandler = (ditto: Ditto, timeUntilExpiration: number) => unknown;
+
+/** `hasLogin` stays true when a login expires, and ends with a logout. */
+type StatusEvent = { userID: string | null; hasLogin: boolean };
+
+type Question = { question: number; leftMs: number };
+
+/** Logs in at the database's server. All tabs share one user, and the login outlasts a reload. */
+export class Authenticator {
+  /** The provider of `ibid serve --dev-token`. */
+  static readonly DEVELOPMENT_PROVIDER: string = '__playgroundProvider';
+
+  /** Whether the database has a server. */
+  readonly loginSupported: boolean;
+  /**
+   * Resolves once a login from before the start is in effect.
+   * @internal
+   */
+  readonly ready: Promise<void>;
+  readonly #ditto: Ditto;
+  readonly #connection: Connection;
+  readonly #observers = new Set<() => void>();
+  #status: AuthenticationStatus = Object.freeze({ isAuthenticated: false, userID: null });
+  #hasLogin = false;
+  #logoutsInFlight = 0;
+  #handler: AuthenticationExpirationHandler | null = null;
+  #questions: Watch | undefined;
+
+  /** @internal */
+  constructor(ditto: Ditto, connection: Connection) {
+    this.#ditto = ditto;
+    this.#connection = connection;
+    this.loginSupported = ditto.config.connect.mode === 'server';
+    this.ready = this.loginSupported ? new Promise((resolve) => this.#watchStatus(resolve)) : Promise.resolve();
+  }
+
+  get status(): AuthenticationStatus {
+    return this.#status;
+  }
+
+  /** Calls the handler soon, and after each change. */
+  observeStatus(handler: (status: AuthenticationStatus) => void): Observer {
+    let told: AuthenticationStatus | undefined;
+    const report = () => {
+      if (this.#observers.has(report) && told !== this.#status && !this.#ditto.isClosed) {
+        told = this.#status;
+        callHandler('A handler of the authentication status', () => handler(this.#status));
+      }
+    };
+    this.#observers.add(report);
+    this.ready.then(report);
+    return new Observer(() => this.#observers.delete(report));
+  }
+
+  get expirationHandler(): AuthenticationExpirationHandler | null {
+    return this.#handler;
+  }
+
+  /**
+   * Sets the handler, at once. While sync is active it is called every 5 s until somebody is logged in, and again at half
+   * of the login's lifetime. Of several tabs, one is asked.
+   */
+  async setExpirationHandler(handler: AuthenticationExpirationHandler | null): Promise<void> {
+    if (handler != null && typeof handler !== 'function') {
+      throw new DittoError('validation/invalid', 'The expiration handler must be a function or null');
+    }
+    this.#handler = handler ?? null;
+    this.followSync();
+  }
+
+  /** Resolves once statements see only what this user may see. A rejected token or an unreachable server is the result's `error`. */
+  async login(token: string, provider: string): Promise<LoginResult> {
+    this.#requireServer('log in');
+    const { clientInfo, error } = await this.#connection.request<{ clientInfo: string | null; error: Failure | null }>(
+      'auth.login',
+      { token, provider },
+    );
+    return { clientInfo, error: error && engineError(error.code, error.message) };
+  }
+
+  /** Stops sync in all tabs, discards the login, and then runs `cleanup`. The documents stay, and so does undelivered work. */
+  async logout(cleanup?: (ditto: Ditto) => unknown): Promise<void> {
+    this.#requireServer('log out');
+    this.#ditto.sync.stop();
+    this.#logoutsInFlight++;
+    await this.#connection.request('auth.logout').finally(() => this.#logoutsInFlight--);
+    await cleanup?.(this.#ditto);
+  }
+
+  /**
+   * Offers the handler to the engine for as long as this instance syncs.
+   * @internal
+   */
+  followSync(): void {
+    if (this.loginSupported && this.#handler && this.#ditto.sync.isActive) {
+      this.#questions ??= this.#connection.watch<Question>(
+        'auth.handler',
+        {},
+        (question) => this.#answer(question),
+        (error) => Logger.error(`The expiration handler will not be called: ${error.message}`),
+      );
+    } else {
+      this.#questions?.cancel();
+      this.#questions = undefined;
+    }
+  }
+
+  async #answer({ question, leftMs }: Question): Promise<void> {
+    try {
+      await this.#handler?.(this.#ditto, Math.ceil(leftMs / 1000));
+    } catch (thrown) {
+      Logger.error(`The expiration handler failed: ${messageOf(thrown)}`);
+    }
+    await this.#connection
+      .request('auth.handled', { question })
+      .catch((thrown) => Logger.debug(`The expiration handler has outlasted its engine: ${messageOf(thrown)}`));
+  }
+
+  #watchStatus(onFirst: () => void): void {
+    this.#connection.watch<StatusEvent>(
+      'auth.status',
+      {},
+      (event) => {
+        this.#onStatus(event);
+        onFirst();
+      },
+      (error) => {
+        Logger.error(`The authentication status is no longer updated: ${error.message}`);
+        onFirst();
+      },
+    );
+  }
+
+  #onStatus({ userID, hasLogin }: StatusEvent): void {
+    // A tab that was frozen learns of another tab's logout only now.
+    if (this.#hasLogin && !hasLogin && this.#logoutsInFlight === 0) {
+      this.#ditto.sync.stop();
+    }
+    this.#hasLogin = hasLogin;
+    if (userID !== this.#status.userID) {
+      this.#status = Object.freeze({ isAuthenticated: userID !== null, userID });
+      for (const report of [...this.#observers]) {
+        report();
+      }
+    }
+  }
+
+  #requireServer(action: string): void {
+    if (!this.loginSupported) {
+      throw new DittoError(
+        'authentication/failed-to-authenticate',
+        `Cannot ${action}: config.connect.mode is not 'server'`,
+      );
+    }
+  }
+}

@@ -1,0 +1,133 @@
+import type { Connection, Watch } from './connection.ts';
+import type { Ditto } from './ditto.ts';
+import { DittoError, messageOf } from './errors.ts';
+import { Logger } from './logger.ts';
+import { SyncSubscription } from './sync-subscription.ts';
+import type { DQLQueryArguments } from './values.ts';
+
+/** Controls sync. The database syncs while any of its tabs has started sync, with the subscriptions of all tabs. */
+export class Sync {
+  readonly ditto: Ditto;
+  readonly #connection: Connection;
+  readonly #subscriptions = new Set<SyncSubscription>();
+  /** Each fails one wait for a commit. */
+  readonly #waits = new Set<(error: unknown) => void>();
+  #started: Watch | undefined;
+
+  /** @internal */
+  constructor(ditto: Ditto, connection: Connection) {
+    this.ditto = ditto;
+    this.#connection = connection;
+  }
+
+  /** Whether this instance has started sync, and neither `stop` nor a logout has ended it. */
+  get isActive(): boolean {
+    return this.#started !== undefined;
+  }
+
+  /** The active subscriptions of this instance. */
+  get subscriptions(): readonly SyncSubscription[] {
+    return Object.freeze([...this.#subscriptions]);
+  }
+
+  /**
+   * Begins to connect, and reconnects by itself. `Ditto.observeTransportConditions` tells how that goes.
+   * @throws DittoError `authentication/expiration-handler-missing` if there is a server and no way to log in
+   */
+  start(): void {
+    const { auth, transportConfig } = this.ditto;
+    if (this.#started) {
+      return;
+    }
+    if (auth.loginSupported && !auth.expirationHandler) {
+      throw new DittoError('authentication/expiration-handler-missing');
+    }
+    const onLogout = () => this.stop();
+    this.#started = this.#connection.watch('sync.start', { sinceMs: Date.now() }, onLogout, (error) => {
+      Logger.error(`Sync has stopped: ${error.message}`);
+      this.stop();
+    });
+    auth.followSync();
+    globalThis.addEventListener?.('online', this.#onOnline);
+    if (!auth.loginSupported && transportConfig.connect.websocketURLs.length === 0) {
+      Logger.warning(
+        "Sync has nobody to connect to: the JavaScript SDK finds no peers and uses no shared key. Configure { mode: 'server', url }",
+      );
+    }
+  }
+
+  /** Subscriptions stay registered, and the store keeps working. */
+  stop(): void {
+    this.#started?.cancel();
+    this.#started = undefined;
+    this.ditto.auth.followSync();
+    globalThis.removeEventListener?.('online', this.#onOnline);
+  }
+
+  readonly #onOnline = () => {
+    this.#connection
+      .request('sync.reconnect')
+      .catch((thrown) => Logger.warning(`Reconnecting failed: ${messageOf(thrown)}`));
+  };
+
+  /**
+   * Asks for the documents that `SELECT * FROM collection [WHERE condition]` selects. The engine checks the query after this
+   * call has returned. An invalid one cancels the subscription, and its error goes to `onError`, or else to the log.
+   */
+  registerSubscription(
+    query: string,
+    queryArguments?: DQLQueryArguments,
+    onError?: (error: DittoError) => void,
+  ): SyncSubscription {
+    return new SyncSubscription(this.ditto, this.#connection, this.#subscriptions, query, queryArguments, onError);
+  }
+
+  /**
+   * Resolves when a server has stored everything up to the `commitID` of a result, with the contents of attachments. It keeps
+   * waiting while the device is offline; `AbortSignal.timeout` limits that.
+   */
+  whenSyncedToServer(commitID: bigint | number | undefined, options?: { signal?: AbortSignal }): Promise<void> {
+    return this.#whenArrived(commitID, null, options?.signal);
+  }
+
+  /** As {@link whenSyncedToServer}, for one peer of the presence graph. */
+  whenSynced(commitID: bigint | number | undefined, peerKey: string, options?: { signal?: AbortSignal }): Promise<void> {
+    return this.#whenArrived(commitID, peerKey, options?.signal);
+  }
+
+  async #whenArrived(commit: bigint | number | undefined, peerKey: string | null, signal?: AbortSignal): Promise<void> {
+    signal?.throwIfAborted();
+    if (commit == null) {
+      throw new DittoError(
+        'validation/invalid',
+        'The result has no commitID to wait for: it is of a read, or of a transaction that has not committed',
+      );
+    }
+    const { promise, resolve, reject } = Promise.withResolvers<void>();
+    const onAbort = () => reject(signal?.reason);
+    const watch = this.#connection.watch<boolean>(
+      'sync.arrival',
+      { commit, peerKey },
+      (hasArrived) => hasArrived && resolve(),
+      reject,
+    );
+    this.#waits.add(reject);
+    signal?.addEventListener('abort', onAbort);
+    await promise.finally(() => {
+      watch.cancel();
+      this.#waits.delete(reject);
+      signal?.removeEventListener('abort', onAbort);
+    });
+  }
+
+  /** @internal */
+  close(): void {
+    this.stop();
+    for (const subscription of this.subscriptions) {
+      subscription.cancel();
+    }
+    for (const fail of this.#waits) {
+      fail(new DittoError('store/closed', 'The database was closed before the commit had arrived'));
+    }
+  }
+}

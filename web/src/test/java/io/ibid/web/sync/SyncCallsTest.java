@@ -1,0 +1,150 @@
+package io.ibid.web.sync;
+
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_HANDLER_MS;
+import static io.ibid.core.threshold.TransportThreshold.LOGIN_RESPONSE_BYTES;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.Json;
+import io.ibid.core.value.Value;
+import io.ibid.peer.transport.login.RenewalSchedule;
+import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.web.TestEngine;
+import io.ibid.web.engine.TestCalls.Sent;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The order of events among pages, logins and dials. The JavaScript tests have a real server. */
+class SyncCallsTest {
+    private final TestEngine engine =
+            new TestEngine(struct("{'databaseID': 'shop', 'connect': {'mode': 'server', 'url': 'http://localhost'}}"));
+    private final FakeNetwork network = engine.network;
+    private long lastId;
+
+    @AfterEach
+    void close() {
+        engine.close();
+    }
+
+    private static Value.Struct struct(String json) {
+        return (Value.Struct) Json.parse(json.replace('\'', '"'));
+    }
+
+    private Sent call(String page, String method, String json) {
+        Sent sent = engine.page.send(page, ++lastId, method, struct(json));
+        engine.host.settle();
+        return sent;
+    }
+
+    private Sent start(String page) {
+        return call(page, "sync.start", "{'sinceMs': " + Long.MAX_VALUE + "}");
+    }
+
+    private void respond(String json) {
+        network.requests.getLast().respond(200, json.replace('\'', '"'));
+        engine.host.settle();
+    }
+
+    private Sent beginLogin() {
+        Sent login = call("a", "auth.login", "{'provider': 'staff', 'token': 't'}");
+        respond("{'challenge': 'c'}");
+        return login;
+    }
+
+    private static String acceptance(String user) {
+        return "{'jwt': 'jwt-of-" + user + "', 'userID': '" + user + "', 'expirationSeconds': 86400}";
+    }
+
+    private void logIn(String user) {
+        beginLogin();
+        respond(acceptance(user));
+    }
+
+    @Test
+    void one_page_is_asked_to_log_in_and_another_if_that_hangs_or_closes() {
+        start("a");
+        Sent first = call("a", "auth.handler", "{}");
+        Sent second = call("b", "auth.handler", "{}");
+        engine.host.advance(LOGIN_HANDLER_MS.value());
+        assertThat(first.events()).hasSize(1);
+        assertThat(second.events()).isEmpty();
+        engine.host.advance(RenewalSchedule.INTERVAL_MS);
+        assertThat(second.events()).hasSize(1);
+        engine.page.disconnect("b");
+        assertThat(first.events()).hasSize(2);
+    }
+
+    @Test
+    void a_logout_stops_all_pages_and_discards_a_login_in_flight() {
+        logIn("ann");
+        Sent started = start("b");
+        Sent handler = call("b", "auth.handler", "{}");
+        Sent late = beginLogin();
+        call("a", "auth.logout", "{}");
+        respond(acceptance("ann"));
+        assertThat(Json.write(late.reply())).contains("the login was discarded");
+        assertThat(started.events()).hasSize(1);
+        start("a");
+        engine.host.advance(60_000);
+        assertThat(handler.events()).isEmpty();
+        assertThat(network.sockets).singleElement().matches(socket -> socket.isClosed);
+    }
+
+    @Test
+    void a_link_shows_the_user_who_has_logged_in_during_its_dial() {
+        logIn("ann");
+        start("a");
+        logIn("ben");
+        network.sockets.getLast().listener.onOpen();
+        engine.host.settle();
+        assertThat(new String(network.sockets.getLast().sent.getFirst(), ISO_8859_1))
+                .contains("jwt-of-ben");
+    }
+
+    @Test
+    void a_new_leader_waits_for_all_pages_and_syncs_until_the_last_stops() {
+        call(
+                "a",
+                "sync.configure",
+                "{'urls': ['ws://localhost/'], 'routingHint': 7, 'syncGroup': 0, 'retryIntervalMs': 0}");
+        logIn("ann");
+        Sent first = call("a", "sync.start", "{'sinceMs': 0}");
+        engine.host.advance(SyncCalls.TAKEOVER_MS - 1);
+        Sent second = call("b", "sync.start", "{'sinceMs': 0}");
+        assertThat(network.sockets).isEmpty();
+        engine.host.advance(1_000);
+        assertThat(network.sockets)
+                .extracting(socket -> socket.url)
+                .containsExactly("ws://localhost/_ditto?routing_hint=7");
+        assertThat(network.requests)
+                .hasSize(2)
+                .allMatch(request -> request.url().endsWith("?routing_hint=7"));
+        first.cancel();
+        assertThat(network.sockets.getLast().isClosed).isFalse();
+        second.cancel();
+        assertThat(network.sockets.getLast().isClosed).isTrue();
+    }
+
+    @Test
+    void the_response_to_a_login_is_bounded() {
+        String longest = acceptance("ann")
+                + " ".repeat(LOGIN_RESPONSE_BYTES.intValue() - acceptance("ann").length());
+        Sent accepted = beginLogin();
+        respond(longest);
+        assertThat(Json.write(accepted.reply())).contains("\"error\":null");
+        Sent rejected = beginLogin();
+        respond(longest + " ");
+        assertThat(Json.write(rejected.reply())).contains("is longer than");
+    }
+
+    @Test
+    void only_this_machine_is_reached_without_tls() {
+        assertThat(List.of("https://db.test", "http://LOCALHOST:1", "ws://a.localhost", "ws://127.0.0.9", "ws://[::1]"))
+                .map(ServerAddress::parse)
+                .allMatch(ServerClient::isSafe);
+        assertThat(List.of("http://db.test", "ws://localhost.test", "ws://127.0.0.1.test", "ws://192.0.2.1"))
+                .map(ServerAddress::parse)
+                .noneMatch(ServerClient::isSafe);
+    }
+}
