@@ -17,6 +17,11 @@ public final class TextStandIns {
         return isAscii(text) ? shift(text, 'A', 'a') : lowerInJavaScript(text);
     }
 
+    /** The core interns only to save memory in large meshes. TeaVM's pool would need weak references from the host. */
+    public static String intern(String text) {
+        return text;
+    }
+
     @JSBody(params = "text", script = "return text.toUpperCase();")
     private static native String upperInJavaScript(String text);
 
