@@ -45,6 +45,7 @@ if (!existsSync(join(wasm, 'ibid.wasm'))) {
 rmSync(out, { recursive: true, force: true });
 const inputs = await Promise.all([
   bundle('src/index.ts', 'index.js'),
+  bundle('src/react.ts', 'react.js', { external: ['react'] }),
   // A classic script without imports starts from any URL, and bundlers copy it unchanged.
   bundle('src/worker/browser.ts', 'ibid-worker.js', { format: 'iife', minify: true }),
   bundle('src/worker/node.ts', 'ibid-node-worker.js', { platform: 'node' }),

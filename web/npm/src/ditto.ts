@@ -1,12 +1,16 @@
 import { Authenticator } from './authenticator.ts';
 import { Client } from './client/client.ts';
 import { checkedCopy, DittoConfig } from './config.ts';
+import { describeMachine } from './device.ts';
 import { keyBytes } from './encryption-key.ts';
+import { forwardEngineLog } from './engine-log.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { loadEngine, platform, requireSupport } from './init.ts';
 import { Logger } from './logger.ts';
 import type { Observer } from './observer.ts';
+import { Presence } from './presence.ts';
 import { VERSION } from './protocol.ts';
+import { SmallPeerInfo } from './small-peer-info.ts';
 import { DittoStorage } from './storage.ts';
 import { Store } from './store.ts';
 import { Sync } from './sync.ts';
@@ -36,6 +40,7 @@ export class Ditto {
   static async open(config: DittoConfig = DittoConfig.default): Promise<Ditto> {
     const ditto = new Ditto(config);
     await ditto.#connection.opened;
+    await ditto.presence.refresh();
     await ditto.auth.ready;
     return ditto;
   }
@@ -55,6 +60,9 @@ export class Ditto {
   readonly sync: Sync;
   readonly auth: Authenticator;
   readonly storage: DittoStorage;
+  readonly presence: Presence;
+  readonly smallPeerInfo: SmallPeerInfo;
+  readonly #stopEngineLog: () => void;
   readonly #connection: Client;
   readonly #transports: Transports;
   #closing: Promise<void> | undefined;
@@ -73,6 +81,9 @@ export class Ditto {
     this.auth = new Authenticator(this, connection);
     this.#transports = new Transports(connection);
     this.storage = new DittoStorage(connection);
+    this.#stopEngineLog = forwardEngineLog(connection);
+    this.smallPeerInfo = new SmallPeerInfo(connection);
+    this.presence = new Presence(this, connection);
   }
 
   /** Frozen. Change it with {@link updateTransportConfig}. */
@@ -128,6 +139,15 @@ export class Ditto {
     return true;
   }
 
+  /** The name in the server's console. By default it is that of the browser, or in Node of the host. Set it after each start. */
+  get deviceName(): string {
+    return this.presence.deviceName;
+  }
+
+  set deviceName(name: string) {
+    this.presence.deviceName = name;
+  }
+
   get isClosed(): boolean {
     return this.#closing !== undefined;
   }
@@ -144,6 +164,7 @@ export class Ditto {
   async #close(): Promise<void> {
     this.sync.close();
     await this.store.close();
+    this.#stopEngineLog();
     await this.#connection.close();
   }
 }
@@ -163,5 +184,6 @@ function openOptions(config: DittoConfig): OpenOptions {
     ...(config.encryptionKey != null && { encryptionKey: keyBytes(config.encryptionKey) }),
     systemParameters: config.systemParameters ?? {},
     platform: platform.name,
+    machine: describeMachine(),
   };
 }

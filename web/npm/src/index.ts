@@ -1,3 +1,5 @@
+export { Attachment, type AttachmentMetadata, type AttachmentSource, type AttachmentToken } from './attachment.ts';
+export * from './attachment-fetcher.ts';
 export {
   type AuthenticationExpirationHandler,
   type AuthenticationStatus,
@@ -14,7 +16,12 @@ export {
 } from './config.ts';
 export { Ditto } from './ditto.ts';
 export { DittoEncryptionKey } from './encryption-key.ts';
+export { DittoError, ERROR_CODES, type ErrorCode } from './errors.ts';
 export { type InitOptions, init, type WebAssemblyModule } from './init.ts';
+export { type CustomLogCallback, Logger, type LogLevel } from './logger.ts';
+export { Observer } from './observer.ts';
+export * from './presence.ts';
+export { SmallPeerInfo } from './small-peer-info.ts';
 export { DittoStorage, type StorageStatus } from './storage.ts';
 export { Diff, Differ } from './store/differ.ts';
 export {

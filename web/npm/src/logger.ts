@@ -15,6 +15,9 @@ let callback: CustomLogCallback | undefined;
 let file: string | undefined;
 let inCallback = false;
 
+/** Called when `Verbose` is turned on or off. Engines always send the other levels, for the export. */
+export const levelListeners = new Set<() => void>();
+
 /** The log of the library and of its engine, one for a page or a process. Lines go to the console, the callback and the log file. */
 export class Logger {
   static enabled = true;
@@ -28,7 +31,11 @@ export class Logger {
 
   static set minimumLogLevel(level: LogLevel) {
     rank(level);
+    const changesVerbose = (level === 'Verbose') !== (minimum === 'Verbose');
     minimum = level;
+    for (const listener of changesVerbose ? levelListeners : []) {
+      callHandler("Changing the engine's log level", listener);
+    }
   }
 
   static get customLogCallback(): CustomLogCallback | undefined {

@@ -17,10 +17,14 @@ const CODES: Record<string, ErrorCode> = {
 };
 
 /** The error for a failed call of `fs`. */
-export function fileError(operation: string, cause: unknown): DittoError {
+export function fileError(operation: string, cause: unknown, codes = CODES): DittoError {
   if (cause instanceof DittoError) {
     return cause;
   }
-  const code = CODES[(cause as { code?: string }).code ?? ''] ?? 'io/operation-failed';
+  const code = codes[(cause as { code?: string }).code ?? ''] ?? 'io/operation-failed';
   return new DittoError(code, `${operation} failed: ${messageOf(cause)}`, { cause });
+}
+
+export function isNode(): boolean {
+  return globalThis.process?.getBuiltinModule !== undefined;
 }

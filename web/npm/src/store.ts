@@ -1,3 +1,11 @@
+import {
+  type Attachment,
+  type AttachmentMetadata,
+  type AttachmentSource,
+  type AttachmentToken,
+  createAttachment,
+} from './attachment.ts';
+import { AttachmentFetcher, type AttachmentFetchHandler } from './attachment-fetcher.ts';
 import type { Connection } from './connection.ts';
 import type { Ditto } from './ditto.ts';
 import { DittoError } from './errors.ts';
@@ -34,6 +42,7 @@ export class Store implements QueryExecuting {
   readonly #writes: WriteRequests;
   readonly #nesting = new Nesting();
   readonly #observers = new Set<StoreObserver>();
+  readonly #fetchers = new Set<AttachmentFetcher>();
   readonly #transactions = new Set<Promise<unknown>>();
 
   /** @internal */
@@ -138,10 +147,36 @@ export class Store implements QueryExecuting {
     }
   }
 
-  /** @internal Cancels the observers, and lets the open transactions finish. */
+  /** Stores a content durably. Pass the result as an argument of a statement, to put its token into a document. */
+  async newAttachment(content: AttachmentSource, metadata?: AttachmentMetadata): Promise<Attachment> {
+    this.#requireOpen();
+    if (this.#nesting.isInside) {
+      throw new DittoError(
+        'query/execution',
+        'newAttachment would wait for this transaction. Call it before the transaction',
+      );
+    }
+    return createAttachment(this.#connection, content, metadata);
+  }
+
+  /** Gets the content for a token of a document, from this device or else from the server. */
+  fetchAttachment(token: AttachmentToken, handler?: AttachmentFetchHandler): AttachmentFetcher {
+    this.#requireOpen();
+    return new AttachmentFetcher(this.#connection, this.#fetchers, token, handler);
+  }
+
+  /** The fetches of this instance that are in flight. */
+  get attachmentFetchers(): readonly AttachmentFetcher[] {
+    return Object.freeze([...this.#fetchers]);
+  }
+
+  /** @internal Cancels the observers and fetches, and lets the open transactions finish. */
   async close(): Promise<void> {
     for (const observer of this.#observers) {
       observer.cancel();
+    }
+    for (const fetcher of this.#fetchers) {
+      fetcher.abort(new DittoError('store/closed'));
     }
     this.#writes.close();
     if (this.#transactions.size === 0 || this.#nesting.isInside) {

@@ -91,7 +91,11 @@ export class Sync {
   }
 
   /** As {@link whenSyncedToServer}, for one peer of the presence graph. */
-  whenSynced(commitID: bigint | number | undefined, peerKey: string, options?: { signal?: AbortSignal }): Promise<void> {
+  whenSynced(
+    commitID: bigint | number | undefined,
+    peerKey: string,
+    options?: { signal?: AbortSignal },
+  ): Promise<void> {
     return this.#whenArrived(commitID, peerKey, options?.signal);
   }
 

@@ -1,6 +1,7 @@
 import { load } from 'ibid-wasm-runtime';
 import { decode } from '../cbor.ts';
 import type { DittoConfigConnect, SystemParameters } from '../config.ts';
+import type { Machine } from '../device.ts';
 import { DittoError, engineError, messageOf } from '../errors.ts';
 import type { Answer, Failure, Start } from '../protocol.ts';
 import type { Disk } from './files.ts';
@@ -16,6 +17,7 @@ export interface OpenOptions {
   encryptionKey?: Uint8Array;
   systemParameters: SystemParameters;
   platform: 'browser' | 'node';
+  machine: Machine;
 }
 
 /** The exports of `io.ibid.web.js.Main`. */

@@ -4,11 +4,17 @@ import io.ibid.core.database.Database;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Links;
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseConfigs;
+import io.ibid.peer.runtime.sync.SyncState;
 import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.web.device.DeviceCalls;
+import io.ibid.web.device.EngineLog;
+import io.ibid.web.device.ServerOnlySync;
 import io.ibid.web.disk.DatabaseFolder;
 import io.ibid.web.disk.HostCrypto;
 import io.ibid.web.disk.HostFiles;
@@ -39,6 +45,8 @@ public final class Engine {
     public Engine(Loop loop, Calls calls, HostFiles files, HostCrypto crypto, Network network, Value.Struct options) {
         this.loop = loop;
         this.calls = calls;
+        EngineLog log = new EngineLog();
+        Logs.install(log);
         String databaseId = DatabaseConfigs.checkedId(((Value.Text) options.get("databaseID")).value());
         Parameters parameters = parameters(options);
         ServerAddress server = serverOf(options);
@@ -67,6 +75,9 @@ public final class Engine {
                 new SyncCalls.Device(folder.deviceKey().peerKey(), folder.deviceKey()::signInDer, folder.logins());
         this.sync = new SyncCalls(loop, network, database, signer, server);
         sync.register(calls);
+        Value.Struct machine = options.get("machine") instanceof Value.Struct given ? given : Value.Struct.EMPTY;
+        SyncState syncState = new ServerOnlySync(database, sync::isStarted, sync::hasCredential);
+        new DeviceCalls(store.runner(), loop, folder, syncState, log, machine).register(calls);
         loop.onFailure(this::stopWrites);
         loop.execute(database.indexing()::resume);
     }
@@ -99,6 +110,7 @@ public final class Engine {
         calls.cancelAll();
         database.indexing().stop();
         database.liveQueries().stop();
+        database.attachments().close(new IbidException(ErrorCode.STORE_CLOSED, "The database is closed"));
         store.close(() -> {
             try {
                 loop.close();

@@ -177,9 +177,17 @@ public final class DatabaseFolder implements AutoCloseable {
                 call -> call.reply(Value.Struct.builder()
                         .put("kind", Value.of(files.kind()))
                         .put("usedBytes", Value.of(usedBytes()))
-                        .put("storeBytes", Value.of(new VolumeFolder(volume, STORE).sizeBytes()))
-                        .put("attachmentBytes", Value.of(new VolumeFolder(volume, VolumeBlobs.PREFIX).sizeBytes()))
+                        .put("storeBytes", Value.of(storeBytes()))
+                        .put("attachmentBytes", Value.of(attachmentBytes()))
                         .build()));
+    }
+
+    public long storeBytes() {
+        return new VolumeFolder(volume, STORE).sizeBytes();
+    }
+
+    public long attachmentBytes() {
+        return new VolumeFolder(volume, VolumeBlobs.PREFIX).sizeBytes();
     }
 
     /** What the contents take of the disk or the quota, with the reserve. */

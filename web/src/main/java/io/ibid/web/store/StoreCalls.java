@@ -85,7 +85,7 @@ public final class StoreCalls {
         }
     }
 
-    private static Value.Struct refuseSupportBundle(Value.Struct metadata) {
+    public static Value.Struct refuseSupportBundle(Value.Struct metadata) {
         throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "The JavaScript SDK makes no support bundles");
     }
 

@@ -1,0 +1,141 @@
+import { CHUNK_BYTES, type ChunkSource, Pin, upload } from './attachment-content.ts';
+import type { Connection } from './connection.ts';
+import { asDittoError, DittoError, type ErrorCode } from './errors.ts';
+import { fileError, isNode, nodeFiles } from './node-files.ts';
+
+export type AttachmentMetadata = Record<string, string>;
+
+/** What a document holds in place of an attachment's content. */
+export interface AttachmentToken {
+  id: string;
+  len: number | bigint;
+  metadata?: AttachmentMetadata;
+}
+
+/** The content of a new attachment. A string is the path of a file, in Node. */
+export type AttachmentSource = string | ArrayBufferView | ArrayBuffer | Blob;
+
+/** A content that is on this device, and stays while this object is reachable. As an argument of a statement, it is its token. */
+export class Attachment implements AttachmentToken {
+  /** A hash of the content. */
+  readonly id: string;
+  /** The size in bytes. */
+  readonly len: number;
+  readonly metadata: AttachmentMetadata;
+  readonly #pin: Pin;
+
+  /** @internal */
+  constructor(pin: Pin, metadata: AttachmentMetadata) {
+    this.id = pin.id;
+    this.len = pin.length;
+    this.metadata = metadata;
+    this.#pin = pin;
+    pin.releaseWith(this);
+  }
+
+  /** The whole content. */
+  async data(): Promise<Uint8Array<ArrayBuffer>> {
+    const data = new Uint8Array(this.len);
+    let offset = 0;
+    for await (const chunk of this.chunks()) {
+      data.set(chunk, offset);
+      offset += chunk.length;
+    }
+    return data;
+  }
+
+  /** The content in pieces, for one that is too large for memory. */
+  async *chunks(): AsyncGenerator<Uint8Array> {
+    for (let offset = 0; offset < this.len; offset += CHUNK_BYTES) {
+      yield await this.#pin.read(offset);
+    }
+  }
+
+  /** In Node, writes the content to a new file. A failure leaves no file behind. */
+  async copyToPath(path: string): Promise<void> {
+    const fs = nodeFiles('Attachment.copyToPath').promises;
+    try {
+      const file = await fs.open(path, 'wx');
+      try {
+        await fs.writeFile(file, this.chunks()).finally(() => file.close());
+      } catch (cause) {
+        await fs.rm(path, { force: true });
+        throw cause;
+      }
+    } catch (cause) {
+      throw fileError(`Copying the attachment ${this.id} to ${path}`, cause);
+    }
+  }
+
+  toJSON(): AttachmentToken {
+    return { id: this.id, len: this.len, metadata: this.metadata };
+  }
+}
+
+/** @internal */
+export async function createAttachment(
+  connection: Connection,
+  content: AttachmentSource,
+  metadata?: AttachmentMetadata,
+): Promise<Attachment> {
+  const checked = copyMetadata(metadata ?? {});
+  // Only a tab can freeze while another leads, so Node need not keep the source.
+  const store = (source: ChunkSource) =>
+    upload(connection, source, (id, length) => new Pin(connection, id, length, true, isNode() ? undefined : source));
+  try {
+    return new Attachment(
+      await (typeof content === 'string' ? withFile(content, store) : store(chunksOf(content))),
+      checked,
+    );
+  } catch (cause) {
+    throw asDittoError(cause, 'store/failed-to-create-attachment');
+  }
+}
+
+function copyMetadata(metadata: AttachmentMetadata): AttachmentMetadata {
+  if (typeof metadata !== 'object' || Array.isArray(metadata)) {
+    throw new DittoError('validation/not-an-object', 'Attachment metadata must be an object of strings');
+  }
+  for (const [name, value] of Object.entries(metadata)) {
+    if (typeof value !== 'string') {
+      throw new DittoError(
+        'validation/type-mismatch',
+        `Attachment metadata values must be strings, but "${name}" is not`,
+      );
+    }
+  }
+  return { ...metadata };
+}
+
+/** Copies bytes, so that the caller may change them at once. */
+function chunksOf(content: Exclude<AttachmentSource, string>): ChunkSource {
+  if (content instanceof Blob) {
+    return async (offset) => new Uint8Array(await content.slice(offset, offset + CHUNK_BYTES).arrayBuffer());
+  }
+  const view = content instanceof ArrayBuffer ? new Uint8Array(content) : content;
+  if (!ArrayBuffer.isView(view)) {
+    throw new DittoError('validation/type-mismatch', 'The content of an attachment must be bytes, a Blob or a path');
+  }
+  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength).slice();
+  return async (offset) => bytes.subarray(offset, offset + CHUNK_BYTES);
+}
+
+const FILE_CODES: Record<string, ErrorCode> = {
+  ENOENT: 'store/attachment-file-not-found',
+  ENOTDIR: 'store/attachment-file-not-found',
+  EISDIR: 'store/attachment-file-not-found',
+  EACCES: 'store/attachment-file-permission-denied',
+  EPERM: 'store/attachment-file-permission-denied',
+};
+
+async function withFile(path: string, store: (source: ChunkSource) => Promise<Pin>): Promise<Pin> {
+  try {
+    const file = await nodeFiles('An attachment from a path').promises.open(path);
+    return await store(async (offset) => {
+      const { buffer, bytesRead } = await file.read(new Uint8Array(CHUNK_BYTES), 0, CHUNK_BYTES, offset);
+      return buffer.subarray(0, bytesRead);
+    }).finally(() => file.close());
+  } catch (cause) {
+    throw fileError(`Attaching the file ${path}`, cause, FILE_CODES);
+  }
+}

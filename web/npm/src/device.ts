@@ -1,0 +1,86 @@
+import type { Connection, Watch } from './connection.ts';
+import { DittoError, messageOf } from './errors.ts';
+import { Logger } from './logger.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: apps read metadata without a cast, as in Ditto's API
+export type Metadata = Record<string, any>;
+
+/** How servers and their operators see this runtime. */
+export interface Machine {
+  name: string;
+  os: string;
+  platform: string;
+  cores: number;
+}
+
+/** In the order of their precedence: Android's user agent also names Linux, and Edge's also names Chrome and Safari. */
+const SYSTEMS = {
+  Android: /android/i,
+  iOS: /iphone|ipad/i,
+  macOS: /mac os|darwin/i,
+  Windows: /windows|win32/i,
+  Linux: /linux/i,
+};
+const BROWSERS = { Firefox: /Firefox|FxiOS/, Edge: /Edg/, Chrome: /Chrome|CriOS/, Safari: /Safari/ };
+
+export function describeMachine(): Machine {
+  const node = globalThis.process?.getBuiltinModule?.('node:os');
+  const agent = node ? node.platform() : navigator.userAgent;
+  const firstMatch = (names: Record<string, RegExp>) => Object.keys(names).find((name) => names[name]?.test(agent));
+  const os = firstMatch(SYSTEMS) ?? 'Generic';
+  const platform = `${node ? `Node ${process.versions.node}` : (firstMatch(BROWSERS) ?? 'Browser')} on ${os}`;
+  return { name: node?.hostname() ?? platform, os, platform, cores: globalThis.navigator?.hardwareConcurrency ?? 1 };
+}
+
+/** A setting that the engine keeps in memory. It is a watch, so that a new leader learns it. */
+export class DeviceSetting<T> {
+  readonly #connection: Connection;
+  readonly #method: string;
+  #watch: Watch | undefined;
+
+  constructor(connection: Connection, method: string) {
+    this.#connection = connection;
+    this.#method = method;
+  }
+
+  set(value: T): void {
+    this.#watch?.cancel();
+    this.#watch = this.#connection.watch(this.#method, { value }, () => {}, logFailure(this.#method));
+  }
+}
+
+/** For the failure of a call that nobody awaits. */
+export function logFailure(operation: string): (error: DittoError) => void {
+  return (error) =>
+    Logger.log(error.code === 'store/closed' ? 'Debug' : 'Error', `${operation} failed: ${error.message}`);
+}
+
+export function metadataToJSON(name: string, metadata: Metadata): string {
+  try {
+    return JSON.stringify(metadata) ?? 'null';
+  } catch (cause) {
+    throw new DittoError('validation/not-json-compatible', `The ${name} cannot be JSON: ${messageOf(cause)}`, {
+      cause,
+    });
+  }
+}
+
+/** Checks on the page, because a setter must throw at once. */
+export function checkMetadata(name: string, json: string, maxBytes: number): void {
+  let value: unknown;
+  try {
+    value = JSON.parse(json);
+  } catch (cause) {
+    throw new DittoError('validation/invalid-json', `The ${name} is not valid JSON: ${messageOf(cause)}`, { cause });
+  }
+  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+    throw new DittoError('validation/not-an-object', `The ${name} must be a JSON object`);
+  }
+  const bytes = new TextEncoder().encode(json).length;
+  if (bytes > maxBytes) {
+    throw new DittoError(
+      'validation/size-limit-exceeded',
+      `The ${name} of ${bytes} bytes exceeds the limit of ${maxBytes} bytes`,
+    );
+  }
+}

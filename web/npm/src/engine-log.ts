@@ -1,0 +1,21 @@
+import type { Connection } from './connection.ts';
+import { logFailure } from './device.ts';
+import { Logger, type LogLevel, levelListeners } from './logger.ts';
+
+/** Passes the engine's lines to the {@link Logger}. Call the result before the connection closes. */
+export function forwardEngineLog(connection: Connection): () => void {
+  const observe = () =>
+    connection.watch<{ level: LogLevel; message: string }>(
+      'log.observe',
+      { isVerbose: Logger.minimumLogLevel === 'Verbose' },
+      (line) => Logger.log(line.level, line.message),
+      logFailure("Observing the engine's log"),
+    );
+  let watch = observe();
+  const onLevel = () => {
+    watch.cancel();
+    watch = observe();
+  };
+  levelListeners.add(onLevel);
+  return () => levelListeners.delete(onLevel);
+}

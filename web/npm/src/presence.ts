@@ -1,0 +1,165 @@
+import type { Connection as EngineConnection } from './connection.ts';
+import { checkMetadata, DeviceSetting, describeMachine, logFailure, type Metadata, metadataToJSON } from './device.ts';
+import type { Ditto } from './ditto.ts';
+import { DittoError } from './errors.ts';
+import { callHandler, Logger } from './logger.ts';
+import { Observer } from './observer.ts';
+
+export type PeerOS = 'Generic' | 'iOS' | 'tvOS' | 'Android' | 'Linux' | 'Windows' | 'macOS';
+export type ConnectionType = 'P2PWiFi' | 'WebSocket' | 'AccessPoint' | 'Bluetooth';
+
+/** A link between the peers with these keys. */
+export type Connection = { id: string; peer1: string; peer2: string; connectionType: ConnectionType };
+
+export type Peer = {
+  /** Names the device for as long as its database exists. Empty until `Ditto.openSync` has opened the database. */
+  peerKey: string;
+  deviceName: string;
+  os?: PeerOS;
+  dittoSdkVersion?: string;
+  isCompatible?: boolean;
+  isConnectedToDittoServer: boolean;
+  /** What the peer's app has set. */
+  peerMetadata: Metadata;
+  /** What the identity provider has put into the peer's login. */
+  identityServiceMetadata: Metadata;
+  connections: Connection[];
+};
+
+/** A server is no remote peer, and nobody is reached through one: it shows as `isConnectedToDittoServer`. */
+export type PresenceGraph = { localPeer: Peer; remotePeers: Peer[] };
+
+/** The request of a remote peer to connect to this one. */
+export abstract class ConnectionRequest {
+  abstract readonly peerKey: string;
+  abstract readonly connectionType: ConnectionType;
+  abstract readonly peerMetadata: Metadata;
+  abstract readonly peerMetadataJSONString: string;
+  abstract readonly identityServiceMetadata: Metadata;
+  abstract readonly identityServiceMetadataJSONString: string;
+}
+
+export type ConnectionRequestAuthorization = 'allow' | 'deny';
+export type ConnectionRequestHandler = (
+  request: ConnectionRequest,
+) => Promise<ConnectionRequestAuthorization> | ConnectionRequestAuthorization;
+
+const MAX_METADATA_BYTES = 4096;
+
+/** Shows who is connected, and describes this device to others. All tabs of a database are one peer. */
+export class Presence {
+  readonly ditto: Ditto;
+  readonly #connection: EngineConnection;
+  readonly #name: DeviceSetting<string>;
+  readonly #metadata: DeviceSetting<string>;
+  readonly #observers = new Set<() => void>();
+  #graphJSON: string | undefined;
+  /** The name that was set, until the graph has it. */
+  #pendingName: { name: string } | undefined;
+  #requestHandler: ConnectionRequestHandler | null = null;
+
+  /** @internal */
+  constructor(ditto: Ditto, connection: EngineConnection) {
+    this.ditto = ditto;
+    this.#connection = connection;
+    this.#name = new DeviceSetting(connection, 'presence.name');
+    this.#metadata = new DeviceSetting(connection, 'presence.metadata');
+    connection.watch<string>('presence.observe', {}, (json) => this.#onGraph(json), logFailure('Observing presence'));
+  }
+
+  get graph(): PresenceGraph {
+    if (this.#graphJSON) {
+      return JSON.parse(this.#graphJSON);
+    }
+    const localPeer = {
+      peerKey: '',
+      deviceName: describeMachine().name,
+      isConnectedToDittoServer: false,
+      peerMetadata: {},
+      identityServiceMetadata: {},
+      connections: [],
+    };
+    return { localPeer, remotePeers: [] };
+  }
+
+  /** Calls the handler with the graph soon, and after each change. */
+  observe(handler: (graph: PresenceGraph) => unknown): Observer {
+    if (this.ditto.isClosed) {
+      throw new DittoError('store/closed');
+    }
+    let reported: string | undefined;
+    const report = () => {
+      if (this.#observers.has(report) && reported !== this.#graphJSON) {
+        reported = this.#graphJSON;
+        callHandler('A presence observer', () => handler(this.graph));
+      }
+    };
+    this.#observers.add(report);
+    queueMicrotask(report);
+    return new Observer(() => this.#observers.delete(report));
+  }
+
+  get peerMetadata(): Metadata {
+    return this.graph.localPeer.peerMetadata;
+  }
+
+  get peerMetadataJSONString(): string {
+    return JSON.stringify(this.peerMetadata);
+  }
+
+  /** Shares at most 4,096 bytes of JSON with the server. It is not stored here, so set it after each start. */
+  async setPeerMetadata(metadata: Metadata): Promise<void> {
+    await this.setPeerMetadataJSONString(metadataToJSON('peer metadata', metadata));
+  }
+
+  async setPeerMetadataJSONString(json: string): Promise<void> {
+    checkMetadata('peer metadata', json, MAX_METADATA_BYTES);
+    await this.#connection.request('presence.checkMetadata', { value: json });
+    this.#metadata.set(json);
+    await this.refresh();
+  }
+
+  /** It is never called, because this SDK accepts no incoming connections. */
+  get connectionRequestHandler(): ConnectionRequestHandler | null {
+    return this.#requestHandler;
+  }
+
+  set connectionRequestHandler(handler: ConnectionRequestHandler | null) {
+    if (handler && !this.#requestHandler) {
+      Logger.info('The connection request handler will not be called: this SDK accepts no incoming connections');
+    }
+    this.#requestHandler = handler;
+  }
+
+  /** @internal */
+  get deviceName(): string {
+    return this.#pendingName?.name ?? this.graph.localPeer.deviceName;
+  }
+
+  /** @internal */
+  set deviceName(name: string) {
+    if (typeof name !== 'string') {
+      throw new DittoError('validation/type-mismatch', `The device name must be a string, not ${typeof name}`);
+    }
+    this.#name.set(name);
+    const pending = { name };
+    this.#pendingName = pending;
+    this.refresh().then(() => {
+      if (this.#pendingName === pending) {
+        this.#pendingName = undefined;
+      }
+    }, logFailure('Setting the device name'));
+  }
+
+  /** @internal Resolves once the graph shows the earlier calls. */
+  refresh(): Promise<void> {
+    return this.#connection.request('presence.refresh');
+  }
+
+  #onGraph(json: string): void {
+    this.#graphJSON = json;
+    for (const report of [...this.#observers]) {
+      report();
+    }
+  }
+}

@@ -1,0 +1,143 @@
+'use client';
+
+// Only types come from the SDK, so this bundle holds no second copy of it.
+import { createContext, createElement, type ReactNode, useContext, useEffect, useState } from 'react';
+import type { Ditto, DittoError, DQLQueryArguments, PresenceGraph } from './index.ts';
+
+const DittoContext = createContext<Ditto | undefined>(undefined);
+
+export interface DittoProviderProps {
+  /** Open it once, outside of any component. The provider does not close it. */
+  ditto: Ditto | PromiseLike<Ditto>;
+  /** Shown until the database is open. */
+  fallback?: ReactNode;
+  /** Shown if opening fails. Without it, the error goes to the nearest error boundary. */
+  renderError?: (error: Error) => ReactNode;
+  children?: ReactNode;
+}
+
+/** Gives the hooks below it their database. */
+export function DittoProvider({ ditto, fallback, renderError, children }: DittoProviderProps): ReactNode {
+  if (typeof ditto !== 'object' || ditto === null) {
+    throw new TypeError('DittoProvider needs the property ditto: a Ditto, or a promise of one');
+  }
+  const settled = useSource<{ opened: Ditto } | { error: Error }>(ditto, '', (publish) => {
+    if ('then' in ditto) {
+      ditto.then(
+        (opened) => publish({ opened }),
+        (error) => publish({ error }),
+      );
+    }
+  });
+  const outcome = 'then' in ditto ? settled : { opened: ditto };
+  if (!outcome) {
+    return fallback;
+  }
+  if ('opened' in outcome) {
+    return createElement(DittoContext.Provider, { value: outcome.opened }, children);
+  }
+  if (!renderError) {
+    throw outcome.error;
+  }
+  return renderError(outcome.error);
+}
+
+/** The open database of the nearest {@link DittoProvider}. */
+export function useDitto(): Ditto {
+  const ditto = useContext(DittoContext);
+  if (!ditto) {
+    throw new Error('The hooks of @ibid/sdk/react need a DittoProvider with a database above them');
+  }
+  return ditto;
+}
+
+export interface QueryState<T> {
+  /** The rows; none while loading and after an error. */
+  readonly data: readonly T[];
+  /** True until the first result for this query and these arguments. */
+  readonly isLoading: boolean;
+  readonly error?: DittoError;
+}
+
+const LOADING: QueryState<never> = Object.freeze({ data: Object.freeze([]), isLoading: true });
+
+/** The live result of a SELECT on the local database. Arguments are compared by value, so they need no `useMemo`. */
+// biome-ignore lint/suspicious/noExplicitAny: rows are untyped by default, as those of execute
+export function useQuery<T = any>(query: string, args?: DQLQueryArguments): QueryState<T> {
+  const ditto = useDitto();
+  const state = useSource<QueryState<T>>(ditto, keyOf(query, args), (publish) => {
+    const fail = (error: DittoError) => publish({ data: [], isLoading: false, error });
+    return register(fail, () =>
+      ditto.store.registerObserver<T>(
+        query,
+        ({ items }) => publish({ data: items.map((item) => item.value), isLoading: false }),
+        args,
+        fail,
+      ),
+    );
+  });
+  return state ?? LOADING;
+}
+
+/** Asks the server for the documents of a query while the component is mounted. */
+export function useSubscription(query: string, args?: DQLQueryArguments): { readonly error?: DittoError } {
+  const ditto = useDitto();
+  const error = useSource<DittoError>(ditto, keyOf(query, args), (fail) =>
+    register(fail, () => ditto.sync.registerSubscription(query, args, fail)),
+  );
+  return { error };
+}
+
+/** The live presence graph. Its `localPeer.isConnectedToDittoServer` tells whether the app is online. */
+export function usePresence(): PresenceGraph {
+  const ditto = useDitto();
+  const graph = useSource<PresenceGraph>(ditto, '', (publish) => {
+    const observer = ditto.presence.observe(publish);
+    return { cancel: () => observer.stop() };
+  });
+  return graph ?? ditto.presence.graph;
+}
+
+type Registration = { cancel(): void } | undefined;
+
+/** What a source has published last. A new owner or key starts it again, and no render sees a value of the former one. */
+function useSource<T>(owner: object, key: string, start: (publish: (value: T) => void) => Registration): T | undefined {
+  const [latest, setLatest] = useState<{ owner: object; key: string; value: T }>();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: the owner and the key stand for all that start captures
+  useEffect(() => {
+    let isActive = true;
+    const registration = start((value) => isActive && setLatest({ owner, key, value }));
+    return () => {
+      isActive = false;
+      registration?.cancel();
+      setLatest(undefined);
+    };
+  }, [owner, key]);
+  return latest?.owner === owner && latest.key === key ? latest.value : undefined;
+}
+
+function register(fail: (error: DittoError) => void, start: () => Registration): Registration {
+  try {
+    return start();
+  } catch (error) {
+    fail(error as DittoError);
+    return undefined;
+  }
+}
+
+/** Equal for equal arguments. Plain JSON would reject a bigint, and confuse NaN with null. */
+function keyOf(query: string, args: unknown): string {
+  try {
+    return JSON.stringify([query, args], (_name, value) => {
+      if (value instanceof ArrayBuffer || value instanceof Uint8Array) {
+        return `bytes ${new Uint8Array(value).join()}`;
+      }
+      if (value instanceof Map || value instanceof Set) {
+        return [value.constructor.name, ...value];
+      }
+      return typeof value === 'object' ? value : `${typeof value} ${String(value)}`;
+    });
+  } catch {
+    return query; // the arguments are circular, which the registration reports
+  }
+}

@@ -1,0 +1,45 @@
+package io.ibid.web.device;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.CollectionSizes;
+import io.ibid.peer.runtime.ProcessInfo;
+import io.ibid.peer.runtime.SystemInfo;
+import io.ibid.peer.runtime.diagnosis.SyncDiagnosis;
+import io.ibid.peer.runtime.statement.StatementRunner;
+import io.ibid.peer.runtime.sync.SyncState;
+import io.ibid.web.disk.DatabaseFolder;
+import io.ibid.web.engine.Calls;
+import io.ibid.web.engine.Loop;
+
+/**
+ * Connects the parts of this package to a database.
+ *
+ * @param description see {@link HostMachine}
+ */
+public record DeviceCalls(
+        StatementRunner runner,
+        Loop loop,
+        DatabaseFolder folder,
+        SyncState sync,
+        EngineLog log,
+        Value.Struct description) {
+    public void register(Calls calls) {
+        Database database = runner.database();
+        HostMachine machine = new HostMachine(description, folder);
+        log.register(calls);
+        new Uploads(database.attachments()).register(calls);
+        new Contents(database.attachments(), loop).register(calls);
+        new PresenceCalls(database, machine).register(calls);
+        new SmallPeerInfoCalls(database).register(calls);
+
+        database.store().register(log);
+        database.store().register(new CollectionSizes(database));
+        database.store().register(new SystemInfo(database, machine, sync::listening));
+        database.store().register(new SyncDiagnosis(database, sync, false));
+        new ProcessInfo(database, machine, folder.durable()::syncs, runner::memoryBytes, sync).register();
+
+        database.remoteQueries().setHandler(new RemoteQueryHandler(runner, loop));
+        new LogUploads(runner, log).start(loop);
+    }
+}

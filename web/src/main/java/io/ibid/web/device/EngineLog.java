@@ -1,0 +1,121 @@
+package io.ibid.web.device;
+
+import static io.ibid.peer.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.store.read.SystemCollection;
+import io.ibid.core.value.Value;
+import io.ibid.peer.logging.Excerpt;
+import io.ibid.peer.logging.LogCollection;
+import io.ibid.peer.logging.LogLine;
+import io.ibid.web.engine.Call;
+import io.ibid.web.engine.Calls;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.zip.GZIPOutputStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.event.Level;
+
+/** The log of a worker. It sends each line to the pages, and keeps the latest in memory as {@code system:logs}. */
+public final class EngineLog implements Logs.Sink, SystemCollection {
+    /** What a kept line takes besides its message. */
+    private static final int LINE_OVERHEAD_BYTES = 128;
+
+    private final Deque<LogLine> latest = new ArrayDeque<>();
+    private final Set<Call> watches = new LinkedHashSet<>();
+    private final Set<Call> verboseWatches = new LinkedHashSet<>();
+    private long latestBytes;
+    private boolean wasObserved;
+
+    void register(Calls calls) {
+        calls.register("log.observe", this::observe);
+    }
+
+    /** The first watch also gets the lines from the opening of the database. */
+    private void observe(Call watch) {
+        if (!wasObserved) {
+            wasObserved = true;
+            latest.forEach(line -> send(watch, line.level(), line.message()));
+        }
+        watches.add(watch);
+        if (watch.flag("isVerbose")) {
+            verboseWatches.add(watch);
+        }
+        watch.onCancel(() -> {
+            watches.remove(watch);
+            verboseWatches.remove(watch);
+        });
+    }
+
+    @Override
+    public boolean isEnabled(String logger, Level level) {
+        return level != Level.TRACE || !verboseWatches.isEmpty();
+    }
+
+    @Override
+    public void log(String logger, Level level, String message, @Nullable Throwable failure) {
+        String text = failure == null ? message : message + ": " + failure;
+        if (level == Level.TRACE) {
+            verboseWatches.forEach(watch -> send(watch, level, text));
+        } else {
+            keep(new LogLine(Instant.now().atOffset(ZoneOffset.UTC), level, logger, Excerpt.of(text), null));
+            watches.forEach(watch -> send(watch, level, text));
+        }
+    }
+
+    private void keep(LogLine line) {
+        latest.addLast(line);
+        latestBytes += bytes(line);
+        while (LOG_COLLECTION_BYTES.isExceededBy(latestBytes)) {
+            latestBytes -= bytes(latest.removeFirst());
+        }
+    }
+
+    private static int bytes(LogLine line) {
+        return LINE_OVERHEAD_BYTES + line.message().length();
+    }
+
+    private static void send(Call watch, Level level, String message) {
+        String name = switch (level) {
+            case ERROR -> "Error";
+            case WARN -> "Warning";
+            case INFO -> "Info";
+            case DEBUG -> "Debug";
+            case TRACE -> "Verbose";
+        };
+        watch.emit(Value.Struct.EMPTY.with("level", Value.of(name)).with("message", Value.of(message)));
+    }
+
+    @Override
+    public String name() {
+        return LogCollection.NAME;
+    }
+
+    @Override
+    public List<Value.Struct> rows() {
+        return LogCollection.rowsOf(latest.stream().map(LogLine::json).toList());
+    }
+
+    /** The latest lines, as gzip of JSON lines. */
+    byte[] archive() {
+        ByteArrayOutputStream archive = new ByteArrayOutputStream();
+        try (OutputStream gzip = new GZIPOutputStream(archive)) {
+            for (LogLine line : latest) {
+                gzip.write(line.json().getBytes(StandardCharsets.UTF_8));
+            }
+        } catch (IOException impossible) {
+            throw new UncheckedIOException(impossible);
+        }
+        return archive.toByteArray();
+    }
+}

@@ -1,0 +1,49 @@
+package io.ibid.web.device;
+
+import io.ibid.core.auth.Grant;
+import io.ibid.core.env.Timers;
+import io.ibid.core.query.plan.StatementKind;
+import io.ibid.core.remote.RemoteRequest;
+import io.ibid.core.remote.RemoteResponse;
+import io.ibid.core.remote.RequestHandler;
+import io.ibid.peer.runtime.remote.RemoteQueryRules;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.runtime.statement.StatementRun;
+import io.ibid.peer.runtime.statement.StatementRunner;
+import io.ibid.web.store.StoreCalls;
+import java.util.function.Consumer;
+
+/** Runs the remote queries of a server, each as one task. They arrive on the sync link, and need no tunnel. */
+record RemoteQueryHandler(StatementRunner runner, Timers timers) implements RequestHandler {
+    @Override
+    public Runnable start(RemoteRequest request, Grant requester, Consumer<RemoteResponse> done) {
+        return timers.after(0, () -> done.accept(respond(request, requester)))::cancel;
+    }
+
+    private RemoteResponse respond(RemoteRequest request, Grant requester) {
+        RemoteQueryRules rules =
+                new RemoteQueryRules(runner.database().parameters().current());
+        RemoteResponse rejection = rules.rejection();
+        if (rejection != null) {
+            return rejection;
+        }
+        ExecuteOptions how = rules.options(request, requester, () -> false);
+        try (Execution execution = read(runner.begin(request.statement(), request.arguments(), how))) {
+            return rules.response(execution);
+        } catch (RuntimeException | Error e) {
+            return RemoteQueryRules.failure(e);
+        }
+    }
+
+    private static Execution read(StatementRun run) {
+        try {
+            return run.kind().needs() == StatementKind.Needs.PROCEDURES
+                    ? run.finish(run.call(StoreCalls::refuseSupportBundle), 0)
+                    : run.read(() -> {});
+        } catch (RuntimeException | Error e) {
+            run.fail(e);
+            throw e;
+        }
+    }
+}

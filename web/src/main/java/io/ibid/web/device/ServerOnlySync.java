@@ -1,0 +1,39 @@
+package io.ibid.web.device;
+
+import io.ibid.core.database.Database;
+import io.ibid.core.sync.status.SyncFacts;
+import io.ibid.peer.discovery.LanStatus;
+import io.ibid.peer.radio.RadioStatus;
+import io.ibid.peer.runtime.sync.SyncState;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** The sync state of a device that has no ports, discovery or radios. */
+public record ServerOnlySync(Database database, BooleanSupplier isStarted, BooleanSupplier isLoggedIn)
+        implements SyncState {
+    @Override
+    public @Nullable SyncFacts facts() {
+        return isStarted.getAsBoolean() ? database.sync().facts() : null;
+    }
+
+    @Override
+    public boolean hasCredential() {
+        return isLoggedIn.getAsBoolean();
+    }
+
+    @Override
+    public List<String> listening() {
+        return List.of();
+    }
+
+    @Override
+    public LanStatus lanStatus() {
+        return LanStatus.inactive(LanStatus.State.DISABLED);
+    }
+
+    @Override
+    public List<RadioStatus> radioStatuses() {
+        return List.of();
+    }
+}

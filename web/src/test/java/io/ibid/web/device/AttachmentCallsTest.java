@@ -1,0 +1,129 @@
+package io.ibid.web.device;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.value.Value;
+import io.ibid.web.TestEngine;
+import io.ibid.web.disk.ModelFiles;
+import io.ibid.web.engine.TestCalls;
+import io.ibid.web.engine.TestCalls.Sent;
+import java.util.Random;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("slow")
+class AttachmentCallsTest {
+    private static final Value.Struct OPTIONS = Value.Struct.EMPTY.with("databaseID", Value.of("shop"));
+    private static final long GRACE_MS = 600_000;
+
+    private final byte[] photo = new byte[400_000];
+    private ModelFiles files = new ModelFiles();
+    private TestEngine leader = new TestEngine(OPTIONS, files);
+
+    AttachmentCallsTest() {
+        new Random(1).nextBytes(photo);
+    }
+
+    @AfterEach
+    void close() {
+        leader.close();
+    }
+
+    @Test
+    void aHandleKeepsItsContentFromTheCollectorOfTheNextLeader() {
+        Value.Struct token = add();
+        killLeader();
+        Sent pin = pin(token);
+
+        leader.engine
+                .database()
+                .attachments()
+                .discardUnreferenced(failure -> assertThat(failure).isNull());
+        collectGarbage();
+
+        assertThat(read(pin)).isEqualTo(new Value.Binary(photo));
+        assertThat(leader.page.send("attachments.fetch", token).events())
+                .containsExactly(Value.Struct.EMPTY.with("type", Value.of("Completed")));
+    }
+
+    @Test
+    void aClientThatHasGoneLeavesNoPin() {
+        Value.Struct token = add();
+        pin(token);
+        leader.page.send("attachments.fetch", token);
+
+        leader.page.disconnect(TestCalls.CLIENT);
+        collectGarbage();
+
+        Sent late = pin(token);
+        assertThat(late.error()).startsWith("store/attachment-not-found");
+        assertThat(read(late)).isEqualTo(Value.NULL);
+    }
+
+    @Test
+    void aLeaderWithoutTheEarlierChunksStoresNoShortenedContent() {
+        Sent upload = leader.page.send("attachments.upload", "{}");
+
+        assertThat(write(upload, photo.length).reply()).isEqualTo(Value.NULL);
+        assertThat(leader.page
+                        .send("attachments.finish", at(upload, photo.length))
+                        .reply())
+                .isEqualTo(Value.NULL);
+    }
+
+    @Test
+    void aFullQuotaFailsTheUploadAndHeals() {
+        leader.host.settle();
+        files.quotaBytes = 0;
+        Sent upload = leader.page.send("attachments.upload", "{}");
+        Value.Binary video = new Value.Binary(new byte[16 << 20]);
+
+        assertThat(leader.page
+                        .send("attachments.write", at(upload, 0).with("bytes", video))
+                        .error())
+                .contains("quota");
+        upload.cancel();
+
+        files.quotaBytes = Long.MAX_VALUE;
+        assertThat(read(pin(add()))).isEqualTo(new Value.Binary(photo));
+    }
+
+    private Value.Struct add() {
+        Sent upload = leader.page.send("attachments.upload", "{}");
+        write(upload, 0).reply();
+        return (Value.Struct)
+                leader.page.send("attachments.finish", at(upload, photo.length)).reply();
+    }
+
+    private Sent write(Sent upload, long offset) {
+        return leader.page.send("attachments.write", at(upload, offset).with("bytes", new Value.Binary(photo)));
+    }
+
+    private static Value.Struct at(Sent upload, long offset) {
+        return Value.Struct.EMPTY.with("upload", Value.of(upload.id())).with("offset", Value.of(offset));
+    }
+
+    private Sent pin(Value.Struct token) {
+        Sent pin = leader.page.send("attachments.pin", token.with("wasAdded", Value.TRUE));
+        leader.host.settle();
+        return pin;
+    }
+
+    private Value read(Sent pin) {
+        return leader.page
+                .send("attachments.read", "{\"pin\": " + pin.id() + ", \"offset\": 0, \"count\": 1000000}")
+                .reply();
+    }
+
+    private void killLeader() {
+        files = files.afterPowerCut(new Random(2));
+        leader = new TestEngine(OPTIONS, files);
+    }
+
+    private void collectGarbage() {
+        for (int search = 0; search < 4; search++) {
+            leader.host.advance(GRACE_MS);
+        }
+    }
+}
