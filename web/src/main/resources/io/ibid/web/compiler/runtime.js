@@ -134,6 +134,9 @@ function runtimeImports(boundary) {
       return { getStack: () => framesOf(error) };
     },
     decorateException: (exception) => boundary.wasm?.['teavm.setJsException'](exception, origin),
+    // Only literals enter TeaVM's pool of strings, so its references need not be weak.
+    createStringWeakRef: (text) => ({ text }),
+    stringDeref: (reference) => reference.text,
   };
 }
 
