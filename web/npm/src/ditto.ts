@@ -39,16 +39,14 @@ export class Ditto {
   /** Opens the database, and creates it if it does not exist. */
   static async open(config: DittoConfig = DittoConfig.default): Promise<Ditto> {
     const ditto = new Ditto(config);
-    await ditto.#connection.opened;
-    await ditto.presence.refresh();
-    await ditto.auth.ready;
+    await ditto.#ready();
     return ditto;
   }
 
   /** Returns at once, and opens the database in the background. Calls wait for that, and fail if it fails. */
   static openSync(config: DittoConfig = DittoConfig.default): Ditto {
     const ditto = new Ditto(config);
-    ditto.#connection.opened.catch((thrown) => Logger.error(`Opening the database failed: ${messageOf(thrown)}`));
+    ditto.#ready().catch((thrown) => Logger.error(`Opening the database failed: ${messageOf(thrown)}`));
     return ditto;
   }
 
@@ -159,6 +157,10 @@ export class Ditto {
       closing.add(this);
     }
     return this.#closing;
+  }
+
+  #ready(): Promise<void> {
+    return this.#connection.ready(this.auth.ready, this.presence.refresh());
   }
 
   async #close(): Promise<void> {

@@ -43,7 +43,7 @@ for (const name of browsers) {
     await t.test('instances in one page share a database if their configurations agree', async () => {
       const tab = await runtime.tab();
       const outcome = await tab.run(async ({ Ditto, DittoConfig, DittoEncryptionKey }) => {
-        const key = (byte) => new DittoEncryptionKey(new Uint8Array(32).fill(byte));
+        const key = (byte) => DittoEncryptionKey.raw(new Uint8Array(32).fill(byte));
         const base = { databaseID: 'a', connect: { mode: 'smallPeersOnly' }, persistenceDirectory: 'twice' };
         const open = (changes) => Ditto.open(new DittoConfig({ ...base, encryptionKey: key(1), ...changes }));
         const [first, second] = await Promise.all([open(), open({ persistenceDirectory: './twice/' })]);

@@ -6,8 +6,8 @@ import { ACK_BYTES, type Answer, batching, type Command, type Commands, type Fai
 const MAX_CALLS = 250_000;
 const MAX_BYTES = 512 << 20;
 
-/** A request that was unanswered in this many crashes may be their cause, and is not sent again. */
-const MAX_CRASHES = 3;
+/** The watches for whose events an application waits, and which therefore keep Node's process alive as requests do. */
+const AWAITED_WATCHES = new Set(['store.observe', 'sync.start', 'sync.arrival', 'attachments.fetch']);
 
 interface Call {
   readonly isRequest: boolean;
@@ -20,6 +20,17 @@ interface Call {
   crashes: number;
 }
 
+/**
+ * A call that stays unanswered through this many crashes may be their cause, and is not sent again. Requests go first, so
+ * that a bad statement ends no observer. Other watches run no query of their own, or need not answer.
+ */
+function crashLimit(call: Call): number {
+  if (call.isRequest) {
+    return 3;
+  }
+  return call.method === 'store.observe' ? 8 : Number.POSITIVE_INFINITY;
+}
+
 /** A client's unanswered requests and its watches. Each new session gets all of them, in the order of their ids. */
 export class PendingCalls {
   readonly #calls = new Map<number, Call>();
@@ -27,6 +38,7 @@ export class PendingCalls {
   #session: { send(command: Command): void; unacknowledged: number } | undefined;
   #nextId = 1;
   #requests = 0;
+  #awaitedWatches = 0;
   #bytes = 0;
 
   constructor(onChange: () => void) {
@@ -35,6 +47,10 @@ export class PendingCalls {
 
   get hasRequests(): boolean {
     return this.#requests > 0;
+  }
+
+  get areAwaited(): boolean {
+    return this.#requests + this.#awaitedWatches > 0;
   }
 
   add(
@@ -64,10 +80,8 @@ export class PendingCalls {
     }
     const id = this.#nextId++;
     this.#calls.set(id, call);
-    this.#requests += Number(call.isRequest);
-    this.#bytes += call.args.length;
     this.#session?.send({ type: 'call', id, method, args: call.args });
-    this.#onChange();
+    this.#count(call, 1);
     return id;
   }
 
@@ -95,6 +109,8 @@ export class PendingCalls {
     }
     if (answer.kind !== 'event') {
       this.#remove(answer.id, call);
+    } else if (!call.isRequest) {
+      call.crashes = 0;
     }
     try {
       const value: unknown = decode(answer.body);
@@ -111,11 +127,18 @@ export class PendingCalls {
   }
 
   countCrash(error: DittoError): void {
-    this.#failWhere((call) => call.isRequest && ++call.crashes >= MAX_CRASHES, error);
+    for (const call of this.#calls.values()) {
+      call.crashes++;
+    }
+    this.#failWhere((call) => call.crashes >= crashLimit(call), error);
   }
 
   failRequests(error: DittoError): void {
     this.#failWhere((call) => call.isRequest, error);
+  }
+
+  failAwaitedWatches(error: DittoError): void {
+    this.#failWhere((call) => AWAITED_WATCHES.has(call.method), error);
   }
 
   /** Drops the watches without telling them. */
@@ -140,8 +163,13 @@ export class PendingCalls {
 
   #remove(id: number, call: Call): void {
     this.#calls.delete(id);
-    this.#requests -= Number(call.isRequest);
-    this.#bytes -= call.args.length;
+    this.#count(call, -1);
+  }
+
+  #count(call: Call, sign: 1 | -1): void {
+    this.#requests += call.isRequest ? sign : 0;
+    this.#awaitedWatches += AWAITED_WATCHES.has(call.method) ? sign : 0;
+    this.#bytes += sign * call.args.length;
     this.#onChange();
   }
 

@@ -33,6 +33,7 @@ export class Client implements Connection {
   readonly #ended = Promise.withResolvers<void>();
   #phase: Phase = { name: 'starting' };
   #hasOpened = false;
+  #isReady = false;
   #isClosed = false;
   /** Why requests fail at once for now. */
   #outage: DittoError | undefined;
@@ -51,9 +52,11 @@ export class Client implements Connection {
     this.#startAfter();
   }
 
-  /** Settles when the database has opened, or has failed to. */
-  get opened(): Promise<void> {
-    return this.#opened.promise;
+  /** Waits until the database is open, and then for the events that fill the instance's getters. */
+  async ready(...firstEvents: Promise<unknown>[]): Promise<void> {
+    await Promise.all([this.#opened.promise, ...firstEvents]);
+    this.#isReady = true;
+    this.#onCallsChanged();
   }
 
   request<T>(method: string, args: object = {}, onPart?: (part: never) => void): Promise<T> {
@@ -94,7 +97,7 @@ export class Client implements Connection {
     const phase = this.#phase;
     const mayClose = this.#isClosed && !this.#calls.hasRequests;
     if (phase.name === 'running') {
-      phase.worker.keepAlive?.(true);
+      phase.worker.keepAlive?.(this.#calls.areAwaited || this.#isClosed || !this.#isReady);
       if (mayClose) {
         this.#phase = { ...phase, name: 'closing' };
         // The commands that are still being batched go first.
@@ -128,6 +131,12 @@ export class Client implements Connection {
 
   #receive(message: ToPage, id: string, worker: WorkerHandle): void {
     switch (message.type) {
+      case 'started':
+        if (!message.hasLocks) {
+          // This worker blocks no other tab, and has the only copy of the data. So it may freeze with its page.
+          this.#lifecycle.abort();
+        }
+        break;
       case 'attached':
         this.#hasOpened = true;
         this.#outage = undefined;
@@ -178,10 +187,10 @@ export class Client implements Connection {
     if (state === 'stopped') {
       const message = `${leader} has stopped, and still holds its files. Show or close that tab. ${UNKNOWN_OUTCOME}`;
       this.#beginOutage(new DittoError('store/persistence-directory-locked', message));
-      return;
-    }
-    this.#outage = undefined;
-    if (state === 'busy') {
+    } else if (this.#outage) {
+      // A new session ends the transactions whose rollback has failed.
+      this.#restart();
+    } else if (state === 'busy') {
       Logger.warning(
         `${leader} is busy with a long statement, or its worker is paused in a debugger. Calls wait for it`,
       );
@@ -189,13 +198,15 @@ export class Client implements Connection {
   }
 
   #beginOutage(error: DittoError): void {
-    if (!this.#hasOpened) {
-      this.#opened.reject(error);
-      this.#end();
-    } else if (error.message !== this.#outage?.message) {
+    if (this.#hasOpened && error.message !== this.#outage?.message) {
       Logger.error(error.message);
     }
     this.#outage = error;
+    if (!this.#hasOpened) {
+      this.#opened.reject(error);
+      this.#end();
+      this.#calls.failAwaitedWatches(error);
+    }
     this.#calls.failRequests(error);
   }
 

@@ -78,13 +78,20 @@ export async function openEngine(start: Start, parts: HostParts): Promise<Engine
 
 async function instantiate(wasm: Start['wasm']): Promise<Exports> {
   try {
-    return (await load(wasm)).exports as Exports;
+    return (await load(wasm, { onCrash: throwUncaught })).exports as Exports;
   } catch (thrown) {
     throw new DittoError(
       'unsupported',
       `Compiling ibid.wasm failed. The file must be of this version of the package, and a Content-Security-Policy must allow 'wasm-unsafe-eval' in script-src: ${messageOf(thrown)}`,
     );
   }
+}
+
+/** Ends the worker, even if the caller of the engine catches the error. */
+function throwUncaught(error: Error): void {
+  queueMicrotask(() => {
+    throw error.cause ?? error;
+  });
 }
 
 function unwrap<T>(result: PromiseSettledResult<T>): T {
