@@ -127,6 +127,8 @@ export class Store implements QueryExecuting {
   /**
    * Runs `scope` in a transaction, and resolves with its value once the commit is durable. Returning `'rollback'` or throwing undoes it.
    *
+   * Reads of the store do not wait for a transaction, so await it before reading what it wrote.
+   *
    * The writes of all tabs wait for a read-write transaction, so `scope` must not await a write of the store itself. The error
    * `store/transaction-timeout` means that nothing was written, and that the transaction may be run again: it was idle for
    * `transaction_idle_timeout_seconds`, or the tab that ran the database went away.

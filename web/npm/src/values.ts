@@ -84,9 +84,9 @@ class Normalizer {
 
   #object(given: Untyped): unknown {
     if (Array.isArray(given)) {
-      return Array.from(given, (element, index) => this.#child(index, element) ?? null);
+      return [...given].map((element, index) => this.#child(index, element) ?? null);
     }
-    const kind = kindOf(given);
+    const kind = Object.getPrototypeOf(given) === Object.prototype ? 'Object' : kindOf(given);
     if (kind === 'Uint8Array' || kind === 'Uint8ClampedArray' || kind === 'ArrayBuffer') {
       return new Uint8Array(given);
     }
@@ -94,25 +94,25 @@ class Normalizer {
       this.#reject('is an invalid Date');
     }
     if (kind === 'Map') {
-      return this.#fields(given);
+      return this.#fields([...given.keys()], (name) => given.get(name));
     }
     const json = typeof given.toJSON === 'function' ? given.toJSON() : given;
     if (json !== given) {
       return this.value(json);
     }
     return kind === 'Object'
-      ? this.#fields(Object.entries(given))
+      ? this.#fields(Object.keys(given), (name) => given[name])
       : this.#reject(`has the type ${kind}, which a document cannot hold`);
   }
 
-  #fields(entries: Iterable<[unknown, unknown]>): object {
-    // Without a prototype, `__proto__` is a name like any other.
-    const fields = Object.create(null);
-    for (const [name, value] of entries) {
+  #fields(names: unknown[], read: (name: string) => unknown): object {
+    // Without a prototype, `__proto__` is a name like any other. But such objects are slower.
+    const fields = names.includes('__proto__') ? Object.create(null) : {};
+    for (const name of names) {
       if (typeof name !== 'string' || !name.isWellFormed()) {
         this.#reject('has a key that is not a well-formed string');
       }
-      fields[name] = this.#child(name, value);
+      fields[name] = this.#child(name, read(name));
     }
     return fields;
   }

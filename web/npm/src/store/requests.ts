@@ -3,7 +3,7 @@ import { messageOf } from '../errors.ts';
 import { Logger } from '../logger.ts';
 import type { Part } from './result.ts';
 
-/** The next write removes the receipts at no cost, so a request of its own waits this long for one. */
+/** Each write removes the receipts before it. Removing the last ones costs an fsync, so it happens at most this often. */
 const SETTLE_DELAY_MS = 1000;
 
 /** @internal Numbers the requests that may write, so that the engine can recognize a retry, and tells it which receipts it may drop. */

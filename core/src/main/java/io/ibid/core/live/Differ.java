@@ -1,6 +1,7 @@
 package io.ibid.core.live;
 
 import io.ibid.core.query.data.ResultRow;
+import io.ibid.core.query.data.Row;
 import io.ibid.core.value.Value;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.Map;
  * Compares each result of a query with the one before it, which it keeps. Confinement: one thread at a time.
  *
  * <p>Rows are told apart by their {@code _id}. A row without one, as a projection or an aggregate may have it, is its whole content: it
- * is inserted and deleted, but never updated. Rows that two results share as objects are not looked into, so that a change of one row in
+ * is inserted and deleted, but never updated. Rows that two results share as objects or as bytes are not decoded, so that a change of one row in
  * a large result costs little more than scanning over it.
  */
 public final class Differ {
@@ -44,7 +45,12 @@ public final class Differ {
 
     @SuppressWarnings("ReferenceEquality") // whether nothing has to be looked into
     private static boolean isSame(ResultRow a, ResultRow b) {
-        return a == b;
+        if (a == b) {
+            return true;
+        }
+        Row first = a.document();
+        Row second = b.document();
+        return first != null && second != null && first.isStoredLike(second);
     }
 
     /** One comparison of what is left between equal beginnings and ends. */

@@ -41,6 +41,10 @@ public final class View {
                 : new View(bytes, BinaryLayout.start(range), BinaryLayout.end(range));
     }
 
+    public boolean hasSameBytes(View other) {
+        return Arrays.equals(bytes, start, limit, other.bytes, other.start, other.limit);
+    }
+
     public Tag tag() {
         return Tag.BY_NUMBER[BinaryLayout.tagByte(bytes, start, limit) & BinaryLayout.TAG_MASK];
     }

@@ -63,13 +63,16 @@ final class Observers {
         /** The size of the result that {@link #differ} holds. The page drops its own when a patch builds on 0 rows. */
         private int lastSize;
 
+        /** An observer rests for as long as its last result took, so that a slow query leaves half of the thread to writes and sync. */
+        private long restsUntilMs;
+
         Sender(Call call) {
             this.call = call;
         }
 
         @Override
         public void changed(LiveQuery query) {
-            loop.execute(() -> deliver(query));
+            loop.after(restsUntilMs - loop.monotonicMs(), () -> deliver(query));
         }
 
         @Override
@@ -82,6 +85,7 @@ final class Observers {
             if (query.isClosed()) {
                 return;
             }
+            long startMs = loop.monotonicMs();
             try {
                 LiveResult kept = query.begin();
                 send(kept == null ? run(query.select()) : kept.rows());
@@ -91,6 +95,8 @@ final class Observers {
                 call.emit(Value.Struct.EMPTY.with("error", Calls.describe(e)));
                 query.ready();
             }
+            long endMs = loop.monotonicMs();
+            restsUntilMs = endMs + (endMs - startMs);
         }
 
         private List<ResultRow> run(LiveSelect select) {

@@ -2,9 +2,15 @@ package io.ibid.web.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.live.Differ;
+import io.ibid.core.live.Difference;
+import io.ibid.core.query.data.ResultRow;
 import io.ibid.core.query.execution.Settings;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.peer.runtime.statement.StatementRunner;
 import io.ibid.web.engine.TestCalls.Sent;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -43,6 +49,26 @@ class StoreCallsTest {
         tabs.leader.host.settle();
         assertThat(tabs.leader.engine.database().parameters().notStandard())
                 .containsExactly(new Settings.Setting("tombstone_ttl_hours", Value.of(7), null));
+    }
+
+    @Test
+    void separate_reads_differ_by_id_and_by_content() {
+        Differ differ = new Differ();
+        tabs.execute("INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1}), ({'_id': 2, 'n': 1}), ({'_id': 3, 'n': 1})")
+                .reply();
+        differ.difference(readAll());
+        tabs.execute("DELETE FROM c WHERE _id = 1");
+        tabs.execute("UPDATE c SET n = 2 WHERE _id = 3").reply();
+        assertThat(differ.difference(readAll()))
+                .isEqualTo(new Difference(List.of(), List.of(0), List.of(1), List.of()));
+    }
+
+    private List<ResultRow> readAll() {
+        StatementRunner runner = new StoreCalls(tabs.leader.engine.database(), tabs.leader.host.loop()).runner();
+        try (Execution read = runner.begin("SELECT * FROM c ORDER BY _id", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
+                .read(() -> {})) {
+            return read.rest();
+        }
     }
 
     @Test

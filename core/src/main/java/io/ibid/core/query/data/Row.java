@@ -34,6 +34,11 @@ public interface Row {
     /** The whole document, {@code _id} included. */
     Value.Struct document();
 
+    /** Whether the stored forms show, without decoding, that both documents are equal. False proves nothing. */
+    default boolean isStoredLike(Row other) {
+        return false;
+    }
+
     /** Writes what {@link #document} returns as JSON, without building it where the stored form allows. */
     void appendJson(StringBuilder out);
 

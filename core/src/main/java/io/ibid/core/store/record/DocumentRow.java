@@ -83,6 +83,15 @@ public class DocumentRow implements Row {
         return record.guarded(() -> struct(view, true, Path.ROOT));
     }
 
+    @Override
+    public boolean isStoredLike(Row other) {
+        return other instanceof DocumentRow that
+                && !filters()
+                && !that.filters()
+                && view.hasSameBytes(that.view)
+                && id().equals(that.id());
+    }
+
     private Value.Struct struct(View map, boolean withId, Path path) {
         int size = map.size();
         Value.Struct.Builder fields = Value.Struct.builder(withId ? size + 1 : size);
