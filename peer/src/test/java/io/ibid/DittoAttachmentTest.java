@@ -8,12 +8,11 @@ import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Inspection;
 import io.ibid.peer.runtime.folder.Salvage;
 import io.ibid.serialization.DittoCborSerializable;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -67,9 +66,7 @@ class DittoAttachmentTest {
     private Ditto[] pair() throws Exception {
         Ditto first = open("first");
         Ditto second = open("second");
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePort.choose();
         first.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
         second.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));

@@ -3,6 +3,7 @@ package io.ibid;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import io.ibid.transports.DittoTransportConfig;
 import java.io.IOException;
@@ -29,9 +30,7 @@ class DittoSyncTest {
 
     @BeforeEach
     void open() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        port = FreePort.choose();
         sender = open("sender");
         receiver = open("receiver");
         sender.updateTransportConfig(config ->

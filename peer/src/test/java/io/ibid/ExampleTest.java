@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.example.TwoPeers;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.FreePort;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -30,16 +30,10 @@ class ExampleTest {
     @Test
     @Tag("slow")
     void the_example_prints_what_arrives_at_the_other_peer() throws Exception {
-        String output = Command.java(TwoPeers.class, "-Dport=" + freePort())
+        String output = Command.java(TwoPeers.class, "-Dport=" + FreePort.choose())
                 .in(directory)
                 .output();
 
         assertThat(output).contains("The phone has {\"_id\":\"c1\",\"color\":\"blue\",\"engine\":{\"kw\":90}}");
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 }

@@ -4,12 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import io.ibid.transports.DittoLinkProfile;
 import io.ibid.transports.DittoStreamTransport;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -107,10 +106,7 @@ class StreamTransportTest {
 
     @Test
     void a_pair_leaves_the_line_for_tcp_and_returns_to_it() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.choose();
         Ditto left = start("left", KEY, cable::left);
         Ditto right = start("right", KEY, cable::right);
         send(left, right, "by line");

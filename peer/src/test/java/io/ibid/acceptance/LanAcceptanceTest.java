@@ -13,6 +13,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.peer.discovery.InterfaceFilter;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -153,7 +154,7 @@ final class LanAcceptanceTest {
         Ditto one = start("one", noMdns);
         Ditto two = start("two", noMdns);
         assertThat(lan(one, "state")).isEqualTo("\"disabled\"");
-        int port = Peers.freePort();
+        int port = FreePort.choose();
 
         set(one, "TCP_SERVER_BIND_MDNS_SERVER_PORT", String.valueOf(port));
         set(two, "TRANSPORTS_DISCOVERED_PEERS", "[{'address': 'tcp://127.0.0.1:" + port + "', 'type': 'force'}]");

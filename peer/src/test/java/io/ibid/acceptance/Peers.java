@@ -7,10 +7,9 @@ import io.ibid.DittoException;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
 import io.ibid.peer.platform.Threads;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -54,17 +53,11 @@ final class Peers implements AutoCloseable {
 
     /** Lets the second dial the first, without starting them. */
     static void connect(Ditto listening, Ditto... dialling) throws IOException {
-        int port = freePort();
+        int port = FreePort.choose();
         listening.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
         for (Ditto ditto : dialling) {
             ditto.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));
-        }
-    }
-
-    static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
         }
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -109,7 +110,7 @@ class SharedKeyAcceptanceTest {
         String key = key();
         Ditto one = open("one", key);
         Ditto two = open("two", key);
-        int port = Peers.freePort();
+        int port = FreePort.choose();
         one.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("0.0.0.0").port(port));
         one.sync.start();

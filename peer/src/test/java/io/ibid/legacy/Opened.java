@@ -3,9 +3,8 @@ package io.ibid.legacy;
 import io.ibid.Ditto;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
+import io.ibid.testkit.FreePort;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 
 /** Databases of these tests. */
@@ -21,10 +20,7 @@ final class Opened {
 
     /** A port that the one listens on and the other connects to, once both start. */
     static void connect(Ditto listening, Ditto connecting) throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.choose();
         listening.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
         connecting.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));

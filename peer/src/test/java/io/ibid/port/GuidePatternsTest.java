@@ -3,11 +3,10 @@ package io.ibid.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.*;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.*;
@@ -44,10 +43,7 @@ class GuidePatternsTest {
 
     /** The key of another peer, once it is connected. */
     private String connectRemotePeer() throws Exception {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.choose();
         ditto.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
         ditto.getSync().start();

@@ -4,9 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.*;
 import io.ibid.legacy.*;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -39,10 +38,7 @@ class SyncingDataTest {
     void open() throws Exception {
         ditto = open("this");
         other = open("other");
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.choose();
         other.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
         ditto.updateTransportConfig(config -> config.connect().addTcpServers("127.0.0.1:" + port));

@@ -12,8 +12,7 @@ import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.CertificateAuthority.HostCertificate;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.peer.transport.tls.TrustedCertificates;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import io.ibid.testkit.FreePort;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -53,10 +52,7 @@ class SdkHttpListenerTest {
             Files.writeString(pages.resolve(name), name);
         }
         Files.createSymbolicLink(pages.resolve("link.txt"), Path.of(pem));
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.choose();
 
         try (Ditto ditto = DittoFactory.create(new DittoConfig.Builder("shop")
                         .persistenceDirectory(folder.resolve("app"))

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Programs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,11 +44,8 @@ class ExamplesTest {
 
     @BeforeEach
     void choosePorts() throws IOException {
-        try (ServerSocket first = new ServerSocket(0);
-                ServerSocket second = new ServerSocket(0)) {
-            firstPort = first.getLocalPort();
-            secondPort = second.getLocalPort();
-        }
+        firstPort = FreePort.choose();
+        secondPort = FreePort.choose();
     }
 
     @AfterEach

@@ -3,8 +3,8 @@ package io.ibid.acceptance.examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
+import io.ibid.testkit.FreePort;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ final class GuideTest {
 
     private final List<Example> started = new ArrayList<>();
     private final List<String> lines = new ArrayList<>();
-    private final int serverPort = freePort();
-    private final int webhookPort = freePort();
+    private final int serverPort = FreePort.choose();
+    private final int webhookPort = FreePort.choose();
 
     @TempDir
     Path folder;
@@ -150,11 +150,5 @@ final class GuideTest {
         Example example = Example.start(command, folder);
         started.add(example);
         return example;
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 }

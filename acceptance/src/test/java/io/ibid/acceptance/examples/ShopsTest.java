@@ -13,10 +13,10 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.TrustedCertificates;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -50,8 +50,8 @@ final class ShopsTest {
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final Random random = new Random(1);
     private final String webhookSecret = secret();
-    private final int webhookPort = freePort();
-    private final int serverPort = freePort();
+    private final int webhookPort = FreePort.choose();
+    private final int serverPort = FreePort.choose();
     private final String serverUrl = "https://127.0.0.1:" + serverPort;
 
     @TempDir
@@ -233,7 +233,7 @@ final class ShopsTest {
     }
 
     private static int listen(Ditto device) throws IOException {
-        int port = freePort();
+        int port = FreePort.choose();
         device.updateTransportConfig(config ->
                 config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port));
         return port;
@@ -340,12 +340,6 @@ final class ShopsTest {
         byte[] bytes = new byte[24];
         random.nextBytes(bytes);
         return Base64.getEncoder().encodeToString(bytes);
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
-        }
     }
 
     private <T extends AutoCloseable> T opened(T resource) {

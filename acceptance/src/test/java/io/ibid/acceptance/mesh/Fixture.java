@@ -13,10 +13,9 @@ import io.ibid.peer.runtime.sync.LanMode;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -149,9 +148,7 @@ public final class Fixture implements AutoCloseable {
 
     /** An address on loopback at which nothing listens. */
     public static String closedPort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + socket.getLocalPort();
-        }
+        return "127.0.0.1:" + FreePort.choose();
     }
 
     public static List<String> texts(List<Value.Struct> rows, String field) {

@@ -5,12 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Programs;
 import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,7 +42,7 @@ class NginxTest {
         Programs.require("openssl");
         sh("openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout proxy.key -out proxy.pem"
                 + " -subj /CN=proxy -addext subjectAltName=IP:127.0.0.1");
-        int port = freePort();
+        int port = FreePort.choose();
         String url = "https://127.0.0.1:" + port;
         try (Child server = start("serve", "--peer=127.0.0.1:0", "--trusted-proxy=127.0.0.1", "--max-body=64KiB")) {
             Files.writeString(folder.resolve("nginx.conf"), configuration(port, url(server)));
@@ -144,12 +143,6 @@ class NginxTest {
     private static String url(Child process) {
         URI root = process.http().uri("/");
         return root.getScheme() + "://" + root.getAuthority();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
     }
 
     private void await(String command, String expected) {

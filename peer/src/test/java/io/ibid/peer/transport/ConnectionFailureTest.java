@@ -19,6 +19,7 @@ import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.SharedKey;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -74,9 +75,7 @@ class ConnectionFailureTest {
     }
 
     private static String closedPort() throws IOException {
-        try (ServerSocket unused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return "127.0.0.1:" + unused.getLocalPort();
-        }
+        return "127.0.0.1:" + FreePort.choose();
     }
 
     private List<String> warnings(String part) {

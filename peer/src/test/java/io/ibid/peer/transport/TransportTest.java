@@ -14,12 +14,12 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.PeerAddress;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -343,9 +343,7 @@ class TransportTest {
     @Test
     void a_failed_dial_says_why() throws Exception {
         Recorder dialling = new Recorder();
-        ServerSocket unused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-        unused.close();
-        String address = "127.0.0.1:" + unused.getLocalPort();
+        String address = "127.0.0.1:" + FreePort.choose();
         transport.dial(address, dialling);
         assertThat(next(dialling.ends)).isEqualTo("connection refused");
         transport.dial("127.0.0.1", dialling);

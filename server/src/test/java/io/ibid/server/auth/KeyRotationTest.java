@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,10 +68,7 @@ final class KeyRotationTest {
 
     /** Returns the address at which the app listens. */
     private static String start(Ditto app, String... dials) throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.choose();
         app.updateTransportConfig(config -> {
             config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port);
             config.connect().setTcpServers(List.of(dials));

@@ -9,10 +9,9 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.ibid.Ditto;
 import io.ibid.server.RealServer;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -76,10 +75,7 @@ final class ReadOnlyGatewayTest {
 
     /** Returns the address at which the app listens. */
     private static String start(Ditto app, List<String> dials) throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.choose();
         app.updateTransportConfig(config -> {
             config.listen().tcp().isEnabled(true).interfaceIp("127.0.0.1").port(port);
             config.connect().setTcpServers(dials);

@@ -16,10 +16,9 @@ import io.ibid.peer.transport.tls.CertificateAuthority;
 import io.ibid.peer.transport.tls.Pem;
 import io.ibid.server.RealServer;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -116,10 +115,7 @@ final class SdkLoginTest {
         }
         server.http.close();
 
-        int port;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
+        int port = FreePort.choose();
         try (Ditto till = app("till", ca);
                 Ditto kitchen = app("kitchen", ca)) {
             List<String> asked = new CopyOnWriteArrayList<>();

@@ -19,6 +19,7 @@ import io.ibid.peer.transport.tls.Pem;
 import io.ibid.peer.transport.tls.SharedKey;
 import io.ibid.server.RealServer;
 import io.ibid.server.tls.TlsChoice;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.BufferedReader;
 import java.io.ByteArrayInputStream;
@@ -82,14 +83,8 @@ final class SeveralTransportsTest {
         return open(name, new DittoConfig.Builder("demo").smallPeersOnlyConnect(key));
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
-    }
-
     private static String listenForWebSockets(Ditto ditto) throws IOException {
-        int port = freePort();
+        int port = FreePort.choose();
         ditto.updateTransportConfig(config -> config.listen()
                 .http()
                 .isEnabled(true)
@@ -133,7 +128,7 @@ final class SeveralTransportsTest {
             till.store.execute("INSERT INTO orders DOCUMENTS ({'noise': :noise})", Map.of("noise", noise));
         }
         till.sync.start();
-        int port = freePort();
+        int port = FreePort.choose();
         Ditto kitchen = open(
                 "kitchen",
                 new DittoConfig.Builder("demo").smallPeersOnlyConnect(KEY).serverCaFile(ca));
@@ -190,7 +185,7 @@ final class SeveralTransportsTest {
                 DatabaseOptions.peer(folder.resolve("till"), "demo").sharing(SharedKey.parse(KEY))));
         till.execute("INSERT INTO orders DOCUMENTS ({'text': 'tea'})", Value.Struct.EMPTY, ExecuteOptions.STANDARD)
                 .close();
-        int port = freePort();
+        int port = FreePort.choose();
         closing(HttpListener.find()
                 .start(till, new HttpOptions(LOOPBACK, port, "a key for these tests", "another token")));
         till.sync().start(List.of(), List.of());

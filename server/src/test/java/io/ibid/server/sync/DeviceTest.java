@@ -17,10 +17,9 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -50,7 +49,7 @@ class DeviceTest {
 
     @BeforeEach
     void open() throws IOException {
-        port = freePort();
+        port = FreePort.choose();
         serve("server");
     }
 
@@ -58,12 +57,6 @@ class DeviceTest {
     void close() {
         http.close();
         server.close();
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
     }
 
     private void serve(String name) {
@@ -175,7 +168,7 @@ class DeviceTest {
 
     @Test
     void a_small_peer_lets_others_sync_over_web_sockets_when_it_is_told_to() throws Exception {
-        int own = freePort();
+        int own = FreePort.choose();
         try (Ditto listening = peer("listening");
                 Ditto dialling = peer("dialling")) {
             listening.updateTransportConfig(config -> config.listen()

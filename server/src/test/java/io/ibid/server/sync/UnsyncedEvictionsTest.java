@@ -18,10 +18,8 @@ import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
+import io.ibid.testkit.FreePort;
 import io.ibid.testkit.Wait;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -69,16 +67,10 @@ class UnsyncedEvictionsTest {
         }
     }
 
-    private static int freePort() throws IOException {
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return free.getLocalPort();
-        }
-    }
-
     @Test
     @Tag("slow")
     void the_server_gets_the_change_after_a_restart_and_the_till_keeps_nothing() throws Exception {
-        int port = freePort();
+        int port = FreePort.choose();
         try (OpenDatabase server = OpenDatabase.open(DatabaseOptions.server(directory.resolve("server"), "shop"));
                 HttpServer http = HttpListener.find()
                         .start(server, new HttpOptions("127.0.0.1", port, "a key for these tests", "token"))) {
@@ -114,7 +106,7 @@ class UnsyncedEvictionsTest {
     @Test
     @Tag("slow")
     void at_the_limit_the_statement_is_refused_as_a_whole_and_zero_turns_retention_off() throws Exception {
-        try (Ditto till = till(freePort())) {
+        try (Ditto till = till(FreePort.choose())) {
             run(till, "ALTER SYSTEM SET evict_unsynced_documents_max = 1");
             run(till, "INSERT INTO orders DOCUMENTS ({'status': 'COMPLETE'}), ({'status': 'COMPLETE'})");
 
@@ -132,7 +124,7 @@ class UnsyncedEvictionsTest {
 
     @Test
     void a_store_retains_nothing_until_it_is_set_up_to_sync() throws Exception {
-        String address = "127.0.0.1:" + freePort();
+        String address = "127.0.0.1:" + FreePort.choose();
         try (Ditto till = DittoFactory.create(config().build())) {
             run(till, "INSERT INTO orders DOCUMENTS ({'status': 'COMPLETE'})");
             run(till, EVICT);
