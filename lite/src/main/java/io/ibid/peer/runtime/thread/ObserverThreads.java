@@ -56,19 +56,21 @@ public final class ObserverThreads implements Executor, AutoCloseable {
             return;
         }
         deliveries.put(delivery);
-        if (sharing.get() < sharingMax) {
-            share();
-        } else if (!deliveries.hasWaitingConsumer() && !watching.get() && watching.compareAndSet(false, true)) {
+        // Another caller may take the last place, for a listener that blocks.
+        boolean hasStarted = sharing.get() < sharingMax && share();
+        if (!hasStarted && !deliveries.hasWaitingConsumer() && !watching.get() && watching.compareAndSet(false, true)) {
             wakeWatch();
         }
     }
 
-    private void share() {
-        if (sharing.incrementAndGet() <= sharingMax) {
-            start();
-        } else {
+    /** Starts a thread, unless all places are taken. */
+    private boolean share() {
+        if (sharing.incrementAndGet() > sharingMax) {
             sharing.decrementAndGet();
+            return false;
         }
+        start();
+        return true;
     }
 
     private void start() {
