@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.Ditto;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.testkit.Command;
+import io.ibid.testkit.Wait;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
@@ -28,7 +31,11 @@ class LinkLimitAcceptanceTest {
     }
 
     public static void main(String[] arguments) throws Exception {
-        try (Peers peers = new Peers(Path.of(arguments[0]))) {
+        Tuning patient = Tuning.production()
+                .with(SyncThreshold.HANDSHAKE_TIMEOUT_MS, Wait.LIMIT_MS)
+                .with(SyncThreshold.KEEPALIVE_TIMEOUT_MS, Wait.LIMIT_MS);
+        try (Tuning.Scope scope = patient.install();
+                Peers peers = new Peers(Path.of(arguments[0]))) {
             Ditto ditto = peers.open("till");
             Peers.connect(ditto);
             ditto.sync.start();

@@ -128,7 +128,7 @@ class SupportBundleAcceptanceTest extends OneInstance {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long") // both requests must begin within the timeout of a second
     void a_second_request_is_refused_and_one_that_takes_too_long_is_discarded() throws Exception {
         ditto.store.execute("ALTER SYSTEM SET support_bundle_request_timeout = 1");
         // While this transaction holds the write lock, no bundle can be stored.

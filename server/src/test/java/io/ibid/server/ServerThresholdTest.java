@@ -33,6 +33,7 @@ import io.ibid.server.admin.BackupRouteTest;
 import io.ibid.server.admission.NeighboursTest;
 import io.ibid.server.api.ObserveTest;
 import io.ibid.server.auth.ApiKey;
+import io.ibid.server.http.ReadTimeoutTest;
 import io.ibid.server.threshold.ListenerThreshold;
 import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.server.transfer.TransferRoutesTest;
@@ -78,6 +79,7 @@ final class ServerThresholdTest {
         responsesAreBounded();
         statementsQueueTimeOutAndAreEndedByTheShutdown();
         aStalledRequestIsClosed();
+        ReadTimeoutTest.aThreadThatAwaitsAHeaderIsInterrupted(production);
         BackupRouteTest.clientsThatVanishOrStallGiveUpTheirSlot(directory.resolve("backup"), production);
         keysAndDatabasesAreBounded();
         loginsAreBoundedAndExpire();
@@ -231,17 +233,20 @@ final class ServerThresholdTest {
                 .with(HTTP_QUEUED_STATEMENTS, 1)
                 .with(HTTP_SHUTDOWN_DRAIN_MS, 10);
         try (TestServer server = new TestServer(
-                directory,
-                tuning.with(HTTP_REQUEST_TIMEOUT_MS, 500)
-                        .with(HTTP_CLIENT_WATCH_MS, 400)
-                        .with(HTTP_SHUTDOWN_CANCEL_MS, 10))) {
+                directory, tuning.with(HTTP_CLIENT_WATCH_MS, Wait.LIMIT_MS).with(HTTP_SHUTDOWN_CANCEL_MS, 10))) {
             CompletableFuture<HttpResponse<String>> held = start(server, "HOLD");
             server.database.begun.await();
-            List<CompletableFuture<HttpResponse<String>>> late = IntStream.range(0, 4)
-                    .mapToObj(i -> start(server, "ROWS 0 0"))
-                    .toList();
-            assertThat(late.stream().map(response -> response.join().statusCode()))
-                    .containsOnly(408, 429);
+            Wait.until(
+                    () -> coverage.gaps(HTTP_CLIENT_WATCH_MS).stream().allMatch(gap -> gap.endsWith("never crossed")));
+            Tuning impatient = Tuning.inForce().with(HTTP_CLIENT_WATCH_MS, 0);
+            try (Tuning.Scope scope = impatient.with(HTTP_REQUEST_TIMEOUT_MS, 1).install()) {
+                assertThat(server.execute("ROWS 0 0").statusCode()).isEqualTo(408);
+            }
+            // One of the two takes the only place in the queue.
+            assertThat(start(server, "ROWS 0 0")
+                            .applyToEither(start(server, "ROWS 0 0"), HttpResponse::statusCode)
+                            .join())
+                    .isEqualTo(429);
             server.endpoint.close();
             assertThat(held.handle((response, failure) -> failure != null || response.statusCode() != 200)
                             .join())

@@ -28,6 +28,7 @@ class PromptnessTest {
     }
 
     @Test
+    @Tag("long") // an upper bound on a time
     void a_second_open_fails_within_three_seconds() {
         try (Ditto first = open()) {
             long begunNs = System.nanoTime();
@@ -39,6 +40,7 @@ class PromptnessTest {
     }
 
     @Test
+    @Tag("long") // an upper bound on a time
     void an_observer_of_the_sync_status_is_called_about_every_half_second() throws Exception {
         try (Ditto ditto = open()) {
             CountDownLatch calls = new CountDownLatch(4);

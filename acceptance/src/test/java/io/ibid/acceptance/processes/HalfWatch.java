@@ -1,8 +1,10 @@
 package io.ibid.acceptance.processes;
 
+import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /** Looks at one peer again and again, through its death and from its first answer on, for a transaction of which only a part is visible. */
@@ -13,7 +15,7 @@ final class HalfWatch {
     private final String collection;
     private final List<String> halves = new ArrayList<>();
     private final Thread thread;
-    private int looks;
+    private final AtomicInteger looks = new AtomicInteger();
     private volatile boolean stopped;
 
     HalfWatch(Supplier<Endpoint> endpoint, String collection) {
@@ -27,7 +29,7 @@ final class HalfWatch {
             while (!stopped) {
                 try {
                     halves.addAll(Contents.of(endpoint.get(), collection).halves());
-                    looks++;
+                    looks.incrementAndGet();
                 } catch (IOException processIsDown) {
                     Thread.sleep(PAUSE_MS); // and look again: the next one may be up
                 }
@@ -40,12 +42,16 @@ final class HalfWatch {
 
     /** How often it has looked. After the end. */
     int looks() {
-        return looks;
+        return looks.get();
     }
 
     /** What it saw in part. After the end. */
     List<String> halves() {
         return halves;
+    }
+
+    void awaitLooks(int count) {
+        Wait.until(() -> looks.get() >= count || !thread.isAlive());
     }
 
     void end() throws InterruptedException {

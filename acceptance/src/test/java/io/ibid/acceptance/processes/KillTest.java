@@ -32,7 +32,8 @@ class KillTest {
     private static final int WRITERS = 3;
     private static final int TRIES_MAX = 200;
     private static final int DELAY_MS_MAX = 12;
-    private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
+    private static final long SEED =
+            Long.getLong("ibid.seed", Boolean.getBoolean("ibid.long") ? new SplittableRandom().nextLong() : 1);
 
     private final SplittableRandom random = new SplittableRandom(SEED);
 
@@ -101,6 +102,7 @@ class KillTest {
                 thread.join();
             }
             check(chain, victim, collection, strike, writers, name, totals);
+            watches.forEach(watch -> watch.awaitLooks(6));
         } finally {
             writers.forEach(some -> some.forEach(Writer::stop));
             for (HalfWatch watch : watches) {

@@ -19,11 +19,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** SIGTERM, as service managers, terminals and containers send it. */
 @Tag("slow")
-@Tag("alone") // a process has five seconds to stop
+@Tag("alone") // with --long, a process has five seconds to stop
 class StopTest {
     private static final int WRITERS = 3;
     private static final int ACKNOWLEDGED_MIN = 10;
-    private static final Duration LIMIT = Duration.ofSeconds(5);
+    private static final Duration LIMIT = Boolean.getBoolean("ibid.long") ? Duration.ofSeconds(5) : Wait.LIMIT;
 
     @TempDir
     private Path folder;

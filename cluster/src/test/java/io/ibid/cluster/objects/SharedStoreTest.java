@@ -102,10 +102,12 @@ class SharedStoreTest {
             assertThatThrownBy(restarted::files).hasMessageContaining("no response within");
             assertThat(mount.hungCalls).hasValue(calls);
 
-            mount.resume();
-            restarted.probe();
-            assertThat(restarted.outage()).isNull();
-            assertThat(restarted.files().list("any/")).isEmpty();
+            try (Tuning.Scope patient = Tuning.production().install()) {
+                mount.resume();
+                restarted.probe();
+                assertThat(restarted.outage()).isNull();
+                assertThat(restarted.files().list("any/")).isEmpty();
+            }
             restarted.close();
         }
         assertThatThrownBy(() -> SharedStore.connect(new FolderStore(folder.resolve("other")), key, agreement, true))

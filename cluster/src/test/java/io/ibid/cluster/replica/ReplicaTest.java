@@ -57,7 +57,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ReplicaTest {
     private final MemoryLog log = new MemoryLog();
 
-    private final Tuning patient = Tuning.production().with(LOG_TIMEOUT_MS, Wait.LIMIT.toMillis());
+    private final Tuning patient =
+            Tuning.production().with(LOG_TIMEOUT_MS, Wait.LIMIT_MS).with(LOG_STALL_MS, Wait.LIMIT_MS);
 
     @TempDir
     private Path data;
@@ -192,17 +193,19 @@ class ReplicaTest {
     @Test
     void a_stalled_leader_rejects_new_writes_and_completes_the_waiting_one_when_the_log_returns() {
         MemoryLog.Client client = log.client();
-        try (Tuning.Scope scope =
-                        patient.with(LOG_STALL_MS, 50).with(LOG_RESEND_MS, 50).install();
+        try (Tuning.Scope scope = patient.with(LOG_RESEND_MS, 50).install();
                 TestReplica a = new TestReplica(data, "a", client)) {
             OpenDatabase database = a.lead();
             insert(database, "first");
             client.appends = false;
             CompletableFuture<Void> write =
                     CompletableFuture.runAsync(() -> insert(database, "late"), Thread.ofPlatform()::start);
-            a.await(() -> a.replica.status().problem() != null);
-            assertCode(database::checkAvailable, CLUSTER_UNAVAILABLE);
-            assertThat(a.replica.status().problem()).isEqualTo("cannot append to the log memory: cut off");
+            try (Tuning.Scope impatient =
+                    Tuning.inForce().with(LOG_STALL_MS, 50).install()) {
+                a.await(() -> String.valueOf(a.replica.status().problem()).contains("cut off"));
+                assertCode(database::checkAvailable, CLUSTER_UNAVAILABLE);
+                assertThat(a.replica.status().problem()).isEqualTo("cannot append to the log memory: cut off");
+            }
 
             client.appends = true;
             write.join();

@@ -140,11 +140,12 @@ class HostilePeersTest {
     void a_unit_without_an_end_is_cut_at_its_limit() throws Exception {
         try (HostileRemotePeer remote = hostile(4).open()) {
             Value filler = Value.of("x".repeat(8_000));
+            long sent = 0;
             for (int i = 0; i <= STAGING_BYTES_MAX / 8_000; i++) {
-                remote.entry(
+                remote.awaitCredit(sent + 8_200);
+                sent += remote.entry(
                         HostileRemotePeer.document("endless-" + i),
                         HostileRemotePeer.insert(now(), HostileRemotePeer.actor(i % 100), filler));
-                Thread.sleep(1); // an honest pace: the credit has time to come
             }
             requireCut(remote, FaultCode.LIMIT, "staging_bytes_max");
         }
@@ -313,7 +314,7 @@ class HostilePeersTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long") // the peer must be back within its penalty of a second
     void whoever_was_cut_is_kept_away_longer_each_time_and_can_read_why() throws Exception {
         long last = 0;
         for (int i = 0; i < 3; i++) {

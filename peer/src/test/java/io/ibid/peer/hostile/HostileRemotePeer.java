@@ -13,6 +13,7 @@ import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.FrameWriter;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
@@ -139,6 +140,21 @@ final class HostileRemotePeer implements AutoCloseable {
             }
             if (next instanceof Message.Fault fault && kind != Message.Fault.class) {
                 throw new IOException("ended: " + fault);
+            }
+            heard.add(next);
+        }
+    }
+
+    /** Waits until lane 0 may carry so many bytes in total, or the link has ended. */
+    void awaitCredit(long total) throws IOException {
+        while (total > SyncThreshold.INITIAL_CREDIT_BYTES.value()
+                && heard.stream()
+                        .noneMatch(message -> message instanceof Message.Credit credit
+                                && credit.lane() == 0
+                                && credit.total() >= total)) {
+            Message next = next();
+            if (next == null) {
+                return;
             }
             heard.add(next);
         }

@@ -160,8 +160,11 @@ final class RadioThresholdTest {
         thread.advertise();
         await("by key");
         await("by login");
-        Wait.untilAsserted(
-                () -> assertThatThrownBy(thread.dial("second")::join).hasMessageContaining("an earlier dial"));
+        try (Tuning.Scope patient = Tuning.inForce()
+                .with(RadioThreshold.RADIO_DIAL_MS, Wait.LIMIT_MS)
+                .install()) {
+            assertThatThrownBy(thread.dial("second")::join).hasMessageContaining("an earlier dial");
+        }
         await("a dial has ignored its timeout");
         await("radio closed");
         thread.scan(DittoRadio.ScanMode.CONTINUOUS);

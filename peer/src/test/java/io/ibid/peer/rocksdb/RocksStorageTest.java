@@ -152,7 +152,7 @@ final class RocksStorageTest {
                 reader.start();
                 readers.add(reader);
             }
-            for (int i = 0; i < 400; i++) {
+            for (int i = 0; i < 400 || (refused.get() == 0 && unexpected.get() == null); i++) {
                 Thread.sleep(1);
                 shared.getAndSet(storage.snapshot()).close();
             }

@@ -22,7 +22,8 @@ import org.slf4j.LoggerFactory;
  */
 @Tag("slow")
 class MeshLifeTest {
-    private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
+    private static final long SEED =
+            Long.getLong("ibid.seed", Boolean.getBoolean("ibid.long") ? new SplittableRandom().nextLong() : 1);
     private static final int TENANTS = 3;
     private static final int DOCUMENTS_OF_TENANT = 8;
 

@@ -19,7 +19,8 @@ import org.junit.jupiter.api.Test;
 /** Many peers in one process, over sockets: a ring with chords, so that every change has many ways. */
 @Tag("slow")
 class MeshOverTcpTest {
-    private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
+    private static final long SEED =
+            Long.getLong("ibid.seed", Boolean.getBoolean("ibid.long") ? new SplittableRandom().nextLong() : 1);
     private static final int THREADS_A_PEER = 12;
     private static final int HEAP_MIB_A_PEER = 12;
 

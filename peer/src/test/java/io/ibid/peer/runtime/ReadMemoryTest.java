@@ -65,7 +65,7 @@ class ReadMemoryTest {
         run("ALTER SYSTEM SET dql_total_memory_mb = 1");
         String distinct = "SELECT DISTINCT s FROM c";
         BlockingQueue<Integer> results = new LinkedBlockingQueue<>();
-        Tuning tuning = Tuning.production().with(QueryThreshold.OBSERVER_MEMORY_WAIT_MS, 1_000);
+        Tuning tuning = Tuning.production().with(QueryThreshold.OBSERVER_MEMORY_WAIT_MS, Wait.LIMIT_MS);
         try (Tuning.Scope scope = tuning.install();
                 LogLines log = new LogLines(Observer.class.getName())) {
             try (Execution holder = database.execute(
@@ -76,7 +76,14 @@ class ReadMemoryTest {
                         Value.Struct.EMPTY,
                         ExecuteOptions.STANDARD,
                         result -> results.add(result.rest().size()));
-                log.await("An observer's query failed", 1);
+                Wait.until(() -> tuning.coverage()
+                        .gaps(QueryThreshold.OBSERVER_MEMORY_WAIT_MS)
+                        .toString()
+                        .contains("never crossed"));
+                try (Tuning.Scope impatient =
+                        tuning.with(QueryThreshold.OBSERVER_MEMORY_WAIT_MS, 0).install()) {
+                    log.await("An observer's query failed", 1);
+                }
             }
             run("INSERT INTO c DOCUMENTS ({'_id': 2, 's': 'y'})");
 

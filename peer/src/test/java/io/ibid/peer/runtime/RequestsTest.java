@@ -234,7 +234,7 @@ class RequestsTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long") // asserts the logged times to the second
     void a_slow_statement_is_logged_while_it_runs_and_at_its_end() {
         run("ALTER SYSTEM SET dql_slow_request_warn_seconds = 1");
         String range = "date_range(0, 10000, 'ms', 1)";

@@ -41,6 +41,7 @@ import io.ibid.peer.transport.login.Login;
 import io.ibid.peer.transport.login.LoginRenewal;
 import io.ibid.peer.transport.login.Logins;
 import io.ibid.peer.transport.stream.CustomTransport;
+import io.ibid.peer.transport.stream.InflowMeter;
 import io.ibid.peer.transport.stream.MessagePipe;
 import io.ibid.peer.transport.stream.NetworkErrors;
 import io.ibid.peer.transport.stream.PeerAddress;
@@ -171,7 +172,7 @@ class TransportThresholdTest {
         framesAndQueuesAreBounded();
         aLinkClosesAlthoughTheRemotePeerDoesNot();
         handshakesAreBounded();
-        bytesExtendAHandshakeUpToABound();
+        noAmountOfBytesExcusesSilence();
         longMessagesAreSplit();
         aStreamMakesItsWriterWait();
         loginsAreBounded();
@@ -269,8 +270,11 @@ class TransportThresholdTest {
     /** Over TLS, whose socket would wait for a blocked writer. */
     private void aLinkClosesAlthoughTheRemotePeerDoesNot() throws Exception {
         for (int megabytes : new int[] {0, 15}) {
-            try (Network network =
-                    new Network(production.with(LINK_FLUSH_MS, 500).with(LINK_LINGER_MS, 20), KEY)) {
+            try (Network network = new Network(
+                    production
+                            .with(LINK_FLUSH_MS, megabytes == 0 ? Wait.LIMIT_MS : 500)
+                            .with(LINK_LINGER_MS, 20),
+                    KEY)) {
                 Link link = network.connect();
                 network.far.links.take().pauseReading();
                 network.loop.execute(() -> {
@@ -307,8 +311,21 @@ class TransportThresholdTest {
         }
     }
 
+    private void noAmountOfBytesExcusesSilence() throws InterruptedException {
+        try (Tuning.Scope scope = production.with(TLS_HANDSHAKE_MS, 1).install()) {
+            for (int bytes : new int[] {1, Integer.MAX_VALUE}) {
+                InflowMeter meter = new InflowMeter();
+                meter.count(bytes);
+                assertThat(meter.awaitInTime(new CompletableFuture<>(), TLS_HANDSHAKE_MS))
+                        .isFalse();
+            }
+        }
+    }
+
     /** The handshake gets 2,000 bytes a second, which is ten times what it needs to continue. */
-    private void bytesExtendAHandshakeUpToABound() throws Exception {
+    @Test
+    @Tag("long") // the writer must never pause for 500 ms
+    void bytes_extend_a_handshake_up_to_a_bound() throws Exception {
         Tuning impatient = production.with(TLS_HANDSHAKE_MS, 500).with(HANDSHAKE_EXTENSION_MS, 1_000);
         try (Network network = new Network(impatient, KEY)) {
             long startNs = System.nanoTime();
@@ -419,7 +436,8 @@ class TransportThresholdTest {
 
     private void aSlowApprovalDelaysAPeerAndAMissingOneDeniesIt() throws Exception {
         BlockingQueue<Consumer<Boolean>> requests = new LinkedBlockingQueue<>();
-        try (Tuning.Scope scope = production.install();
+        try (Tuning.Scope scope =
+                        production.with(CONNECTION_APPROVAL_MS, Wait.LIMIT_MS).install();
                 OpenDatabase asking = OpenDatabase.open(DatabaseOptions.peer(null, "t"));
                 OpenDatabase busy = OpenDatabase.open(DatabaseOptions.peer(null, "t"))) {
             asking.sync().askBeforeConnecting((peer, transport, metadata, answer) -> requests.add(answer));

@@ -2,12 +2,13 @@ package io.ibid.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.threshold.Tuning;
 import io.ibid.server.TestServer;
+import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.testkit.Wait;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -70,12 +71,16 @@ final class ConcurrencyTest {
     @Test
     @Tag("slow")
     void a_statement_that_gets_no_thread_in_time_is_408_and_never_runs() throws Exception {
-        try (TestServer server = new TestServer(directory, TestServer.limits(Duration.ofMillis(600), 1, 8))) {
+        try (TestServer server = new TestServer(directory, TestServer.limits(Wait.LIMIT, 1, 8))) {
             CompletableFuture<HttpResponse<String>> running =
                     server.client.sendAsync(server.post("HOLD").build(), BodyHandlers.ofString());
             assertThat(server.database.begun.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
                     .isTrue();
-            assertThat(server.execute("INSERT a").statusCode()).isEqualTo(408);
+            try (Tuning.Scope impatient = Tuning.inForce()
+                    .with(ServerThreshold.HTTP_REQUEST_TIMEOUT_MS, 600)
+                    .install()) {
+                assertThat(server.execute("INSERT a").statusCode()).isEqualTo(408);
+            }
             assertThat(server.database.executed).hasValue(1);
             server.database.released.countDown();
             assertThat(running.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS).statusCode())

@@ -2,15 +2,17 @@ package io.ibid.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
 import io.ibid.server.TestServer;
+import io.ibid.server.threshold.ServerThreshold;
+import io.ibid.testkit.Wait;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Path;
-import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -26,7 +28,7 @@ final class ExecuteTest {
 
     @BeforeEach
     void open() {
-        server = new TestServer(directory, TestServer.limits(Duration.ofMillis(500), 4, 8));
+        server = new TestServer(directory, TestServer.limits(Wait.LIMIT, 4, 8));
     }
 
     @AfterEach
@@ -140,10 +142,14 @@ final class ExecuteTest {
 
     @Test
     void a_statement_that_takes_too_long_is_408() throws Exception {
-        HttpResponse<String> response = server.execute("WAIT");
-        assertThat(response.statusCode()).isEqualTo(408);
-        assertThat(TestServer.error(response, "code")).isEqualTo("query/execution");
-        assertThat(TestServer.error(response, "description")).startsWith("the request timed out after");
+        try (Tuning.Scope impatient = Tuning.inForce()
+                .with(ServerThreshold.HTTP_REQUEST_TIMEOUT_MS, 500)
+                .install()) {
+            HttpResponse<String> response = server.execute("WAIT");
+            assertThat(response.statusCode()).isEqualTo(408);
+            assertThat(TestServer.error(response, "code")).isEqualTo("query/execution");
+            assertThat(TestServer.error(response, "description")).startsWith("the request timed out after");
+        }
     }
 
     @Test

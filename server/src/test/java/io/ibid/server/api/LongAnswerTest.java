@@ -2,8 +2,11 @@ package io.ibid.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.threshold.ThresholdCoverage;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Value;
 import io.ibid.server.TestServer;
+import io.ibid.server.threshold.ServerThreshold;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
 import java.io.InputStream;
@@ -105,7 +108,7 @@ final class LongAnswerTest {
         try (Socket socket = send("HOLD")) {
             assertThat(server.database.begun.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS))
                     .isTrue();
-            Thread.sleep(1_700); // long enough to be watched
+            awaitWatch();
             server.database.released.countDown();
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
                     .startsWith("HTTP/1.1 200")
@@ -116,16 +119,25 @@ final class LongAnswerTest {
     @Test
     @Tag("slow")
     void a_client_uses_its_connection_again_after_short_statements_and_gets_another_after_long_ones() throws Exception {
-        assertThat(server.execute("ROWS 1 1").headers().firstValue("Connection"))
-                .contains("keep-alive");
+        try (Tuning.Scope patient = Tuning.inForce()
+                .with(ServerThreshold.HTTP_CLIENT_WATCH_MS, Wait.LIMIT_MS)
+                .install()) {
+            assertThat(server.execute("ROWS 1 1").headers().firstValue("Connection"))
+                    .contains("keep-alive");
+        }
         CompletableFuture<HttpResponse<String>> held =
                 server.client.sendAsync(server.post("HOLD").build(), BodyHandlers.ofString());
-        Thread.sleep(1_700);
+        awaitWatch();
         server.database.released.countDown();
         assertThat(held.get(Wait.LIMIT_SECONDS, TimeUnit.SECONDS).statusCode()).isEqualTo(200);
         for (int i = 0; i < 10; i++) {
             assertThat(server.execute("ROWS 1 1").statusCode()).isEqualTo(200);
         }
+    }
+
+    private static void awaitWatch() {
+        ThresholdCoverage coverage = Tuning.inForce().coverage();
+        Wait.until("the watch of the client", () -> coverage.wasCrossed(ServerThreshold.HTTP_CLIENT_WATCH_MS));
     }
 
     private Socket send(String statement) throws IOException {

@@ -97,8 +97,7 @@ public class ObserveTest {
         Tuning tuning = production
                 .with(HTTP_OBSERVE_STREAMS, 1)
                 .with(HTTP_OBSERVE_BODY_BYTES, 200)
-                .with(HTTP_OBSERVE_HEARTBEAT_MS, 750)
-                .with(HTTP_WRITE_TIMEOUT_MS, 1_000);
+                .with(HTTP_OBSERVE_HEARTBEAT_MS, 750);
         try (Tuning.Scope scope = tuning.install();
                 RealServer server = new RealServer(directory)) {
             try (Events tooLong = new Events(server, KEY, COUNT + " ".repeat(200))) {
@@ -115,7 +114,9 @@ public class ObserveTest {
             String request = "POST /api/v5/store/observe HTTP/1.1\r\nHost: a\r\nAuthorization: " + KEY
                     + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
             while (true) {
-                try (RawConnection stalled = new RawConnection(server.http.port())) {
+                try (Tuning.Scope impatient =
+                                tuning.with(HTTP_WRITE_TIMEOUT_MS, 1_000).install();
+                        RawConnection stalled = new RawConnection(server.http.port())) {
                     if (stalled.send(request).read(12).equals("HTTP/1.1 200")) {
                         awaitStream(server, KEY).close();
                         return;
@@ -140,7 +141,7 @@ public class ObserveTest {
     }
 
     @Test
-    @Tag("slow")
+    @Tag("long") // each request must arrive within 600 ms
     void a_stream_outlives_the_read_timeout() throws Exception {
         try (Tuning.Scope scope =
                         Tuning.production().with(HTTP_READ_TIMEOUT_MS, 600).install();

@@ -141,7 +141,8 @@ final class KeyLifeTest {
                     ApiKeys keys = used(database, "periodic")) {
                 Wait.until(() -> isUseStored(database, "periodic"));
             }
-            try (Tuning.Scope scope = tuning.install()) {
+            try (Tuning.Scope scope =
+                    tuning.with(KEY_USE_CLOSE_MS, Wait.LIMIT_MS).install()) {
                 used(database, "stopped").close();
                 assertThat(isUseStored(database, "stopped")).isTrue();
             }

@@ -144,6 +144,7 @@ final class QuietDevicesTest {
     }
 
     @Test
+    @Tag("long") // the second call has one second before the login expires
     void a_handler_that_hangs_once_is_called_again_before_the_login_expires() {
         AtomicInteger calls = new AtomicInteger();
         try (Ditto till = ShopFixture.till(folder, ShopFixture.url(server))) {

@@ -1,10 +1,12 @@
 package io.ibid.server.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.server.TestServer;
 import io.ibid.testkit.Wait;
 import java.io.IOException;
@@ -26,7 +28,7 @@ import org.slf4j.LoggerFactory;
 
 /** Clients that stop in the middle of a request. */
 @Tag("slow")
-final class ReadTimeoutTest {
+public final class ReadTimeoutTest {
     private static final String POST =
             "POST /api/v5/store/execute HTTP/1.1\r\nHost: a\r\nAuthorization: " + TestServer.KEY + "\r\n";
     private static final Duration SILENCE = Duration.ofSeconds(1);
@@ -48,6 +50,18 @@ final class ReadTimeoutTest {
     void close() {
         server.close();
         webServerLog().detachAppender(log);
+    }
+
+    /** Run by the test of the server's thresholds. On a socket, the web server's own idle timeout may come first. */
+    public static void aThreadThatAwaitsAHeaderIsInterrupted(Tuning tuning) {
+        try (Tuning.Scope scope = tuning.install();
+                ReadTimeout timeout = new ReadTimeout(Duration.ofMillis(15))) {
+            assertThatThrownBy(() -> {
+                        timeout.prologue(null, null);
+                        Thread.sleep(Wait.LIMIT);
+                    })
+                    .isInstanceOf(InterruptedException.class);
+        }
     }
 
     private static Logger webServerLog() {
@@ -104,6 +118,7 @@ final class ReadTimeoutTest {
     }
 
     @Test
+    @Tag("long") // the request must arrive within the silence
     void a_statement_may_take_longer_than_a_client_may_be_silent() throws Exception {
         try (Socket socket = send(POST + "Connection: close\r\nContent-Length: 20\r\n\r\n{\"statement\":\"HOLD\"}")) {
             Thread.sleep(SILENCE.multipliedBy(2));
@@ -122,6 +137,8 @@ final class ReadTimeoutTest {
                 "POST /nowhere HTTP/1.1\r\nHost: a\r\nContent-Length: 100\r\n\r\n{\"state"
             })
     void a_client_that_leaves_half_way_is_no_error_of_the_server(String part) throws Exception {
+        server.close();
+        server = new TestServer(directory, TestServer.limits(Wait.LIMIT, Wait.LIMIT, 4, 8));
         try (Socket socket = send(part)) {
             socket.shutdownOutput();
             socket.getInputStream().readAllBytes();

@@ -35,6 +35,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +54,7 @@ class DiskThresholdTest {
 
     @Test
     void every_threshold_is_met_from_both_sides_and_no_result_changes() throws Exception {
+        aSlowReclaimerDelaysNeitherWritesNorTheClose();
         for (int seed = 0; seed < SEEDS; seed++) {
             Tuning tuning = seed == 0 ? smallest() : Tuning.tiny(seed);
             try (Tuning.Scope scope = tuning.recordingTo(coverage).install()) {
@@ -232,6 +235,31 @@ class DiskThresholdTest {
         Wait.until(() -> Thread.getAllStackTraces().values().stream()
                 .flatMap(Arrays::stream)
                 .noneMatch(frame -> frame.getClassName().endsWith(".Reclaimer")));
+    }
+
+    /** Holds the reclaimer's thread at its first threshold, until the close has given up on it. */
+    private void aSlowReclaimerDelaysNeitherWritesNorTheClose() {
+        Path directory = temporary.resolve("slow");
+        Tuning tuning = smallest();
+        AtomicBoolean isHeld = new AtomicBoolean();
+        Supplier<Tuning> holding = () -> {
+            if (Thread.currentThread().getName().startsWith("ibid-reclaim")) {
+                isHeld.set(true);
+                Wait.until(() -> coverage.wasCrossed(DiskThreshold.RECLAIM_AT_CLOSE_MS));
+            }
+            return tuning;
+        };
+        try (Tuning.Scope scope = Tuning.install(holding);
+                Storage storage = new RocksStorage(directory, Profile.SMALL)) {
+            put(storage, 0, 1, 1);
+            Wait.until(isHeld::get);
+            put(storage, 0, 400, 5_000);
+        }
+        assertThat(coverage.wasCrossed(DiskThreshold.RECLAIM_BUSY_BYTES)).isTrue();
+        try (Storage storage = new RocksStorage(directory, Profile.SMALL);
+                Snapshot snapshot = storage.snapshot()) {
+            assertThat(snapshot.get(key(399))).hasSize(5_000);
+        }
     }
 
     private void deadDataIsReclaimedAtClose() {

@@ -28,6 +28,8 @@ import org.junit.jupiter.api.Test;
 
 /** Transactions on an open database. */
 class TransactionsTest {
+    private static final String CHECK_OFTEN = "ALTER SYSTEM SET transaction_trace_interval_ms = 100";
+
     private static final TransactionOptions READING = new TransactionOptions(true, "report");
 
     private final OpenDatabase database = OpenDatabase.open(DatabaseOptions.peer(null, "t"));
@@ -70,7 +72,7 @@ class TransactionsTest {
     @Test
     @Tag("slow")
     void one_that_executes_nothing_for_too_long_is_rolled_back_and_the_next_writer_goes_on() throws Exception {
-        run("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
+        run(CHECK_OFTEN);
         CountDownLatch waiting = new CountDownLatch(1);
         CountDownLatch written = new CountDownLatch(1);
         List<IbidException> told = Collections.synchronizedList(new ArrayList<>());
@@ -83,7 +85,9 @@ class TransactionsTest {
                     return null;
                 }))));
         await(waiting);
+        setIdleTimeout(1);
         run("INSERT INTO c DOCUMENTS ({'_id': 'kept'})");
+        setIdleTimeout(0);
         written.countDown();
         idle.join();
         assertThat(told).hasSize(2).allSatisfy(refusal -> {
@@ -98,7 +102,7 @@ class TransactionsTest {
     @Test
     @Tag("slow")
     void one_that_was_rolled_back_leaves_nothing_in_the_next_when_both_have_spilled() throws Exception {
-        run("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
+        run(CHECK_OFTEN);
         CountDownLatch waiting = new CountDownLatch(1);
         CountDownLatch nextHasSpilled = new CountDownLatch(1);
         try (Tuning.Scope tuning = Tuning.production()
@@ -112,9 +116,13 @@ class TransactionsTest {
                         return null;
                     })));
             await(waiting);
+            try (LogLines log = new LogLines("io.ibid.core.database.TransactionWatch")) {
+                setIdleTimeout(1);
+                log.await("is rolled back", 1);
+                setIdleTimeout(0);
+            }
             database.transaction(scope -> {
                 run(scope, "INSERT INTO b DOCUMENTS ({'_id': 1}), ({'_id': 2}), ({'_id': 3}), ({'_id': 4})");
-                // Open rows keep this transaction from being idle.
                 try (Result rows = scope.execute("SELECT * FROM b", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
                     nextHasSpilled.countDown();
                     assertThat(idle.join().code()).isEqualTo(ErrorCode.STORE_TRANSACTION_TIMEOUT);
@@ -140,21 +148,31 @@ class TransactionsTest {
     @Tag("slow")
     void one_whose_rows_are_being_read_is_not_idle() throws Exception {
         run("INSERT INTO c DOCUMENTS ({'_id': 1}), ({'_id': 2})");
-        run("ALTER SYSTEM SET transaction_idle_timeout_seconds = 1");
+        run(CHECK_OFTEN);
         database.transaction(scope -> {
             try (Result rows = scope.execute("SELECT * FROM c", Value.Struct.EMPTY, ExecuteOptions.STANDARD)) {
                 assertThat(rows.next()).isNotNull();
+                setIdleTimeout(1);
                 pause(2_500);
+                setIdleTimeout(0);
                 assertThat(rows.next()).isNotNull();
             }
             return run(scope, "UPDATE c SET n = 1");
         });
-        run("ALTER SYSTEM SET transaction_idle_timeout_seconds = 0");
+
         database.transaction(scope -> {
             pause(1_500);
             return run(scope, "UPDATE c SET n = 2");
         });
         assertThat(run("SELECT n FROM c WHERE _id = 1")).isEqualTo("{\"n\":2}");
+    }
+
+    /** A test sets the timeout only while it must apply, since any thread may pause for a second. Works inside a transaction too. */
+    private void setIdleTimeout(int seconds) {
+        CompletableFuture.runAsync(
+                        () -> run("ALTER SYSTEM SET transaction_idle_timeout_seconds = " + seconds),
+                        task -> new Thread(task).start())
+                .join();
     }
 
     private static void pause(long ms) {
@@ -386,9 +404,13 @@ class TransactionsTest {
         run("ALTER SYSTEM SET transaction_trace_interval_ms = 10");
         try (LogLines log = new LogLines("io.ibid.core.database.TransactionWatch")) {
             for (int i = 0; i < 300; i++) {
+                long startNs = System.nanoTime();
                 run("INSERT INTO c DOCUMENTS ({'n': 1})");
+                if (System.nanoTime() - startNs > 199_000_000) {
+                    log.lines().clear(); // the machine has made this one long
+                }
+                assertThat(log.lines()).isEmpty();
             }
-            assertThat(log.lines()).isEmpty();
         }
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TransferPoolTest {
@@ -19,6 +20,7 @@ class TransferPoolTest {
     }
 
     @Test
+    @Tag("long") // the first task must begin within 300 ms
     void work_that_has_queued_for_too_long_fails_without_running() {
         Duration limit = Duration.ofMillis(300);
         try (Loop loop = new Loop("loop", this::record);
@@ -47,6 +49,16 @@ class TransferPoolTest {
             pool.run(() -> outcomes.add("ran"), this::record);
             Wait.until("all outcomes", () -> outcomes.size() == 3);
             assertThat(outcomes).containsExactlyInAnyOrder("done", "store/closed", "store/closed");
+        }
+    }
+
+    @Test
+    void work_whose_time_is_over_fails_without_running() {
+        try (Loop loop = new Loop("loop", this::record);
+                TransferPool pool = new TransferPool("transfer-", 1, Duration.ZERO, loop)) {
+            pool.run(() -> outcomes.add("ran"), this::record);
+            Wait.until("the outcome", () -> !outcomes.isEmpty());
+            assertThat(outcomes).containsExactly("cluster/unavailable");
         }
     }
 

@@ -87,7 +87,7 @@ class WorkerPoolTest {
             });
             try {
                 assertThat(worked.await(Wait.LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
-                Thread.sleep(50); // the worker finds the loop busy
+                Wait.until("the worker to find the loop busy", () -> loop.backlog() == 2);
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }
