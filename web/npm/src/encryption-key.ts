@@ -1,3 +1,4 @@
+/// <reference lib="esnext.disposable" preserve="true" />
 import { DittoError } from './errors.ts';
 
 const KEY_BYTES = 32;

@@ -48,7 +48,7 @@ public final class Calls {
         }
     }
 
-    /** The listener gets each client that is gone for good, after its calls were cancelled. */
+    /** The listener gets each client that has closed or frozen, after its calls were cancelled. */
     public void onDisconnect(Consumer<String> listener) {
         disconnectListeners.add(listener);
     }
@@ -88,7 +88,7 @@ public final class Calls {
         }
     }
 
-    /** Cancels the calls of a client that will never call again. */
+    /** Cancels the calls of a client. One that was frozen may come back, and send them again. */
     public void disconnect(String client) {
         for (OpenCall call : List.copyOf(open.values())) {
             if (call.client().equals(client)) {

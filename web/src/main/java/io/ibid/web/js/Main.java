@@ -56,7 +56,7 @@ public final class Main {
         post(open -> open.calls().cancel(client, (long) id));
     }
 
-    /** Reports a client that is gone for good. */
+    /** Reports a client that has closed or frozen. */
     @JSExport
     public static void disconnect(String client) {
         post(open -> open.calls().disconnect(client));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.value.Value;
 import io.ibid.web.engine.TestCalls.Sent;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -107,6 +108,24 @@ class ReceiptsTest {
         tabs.send("a", "store.settle", Value.Struct.EMPTY.with("settled", Value.of(3)))
                 .reply();
         assertThat(stored()).isEmpty();
+    }
+
+    @Test
+    void a_bulk_write_stores_its_receipt_and_removes_the_settled_one() {
+        tabs.execute(INSERT).reply();
+        Value document = Value.Struct.EMPTY.with("text", Value.of("x".repeat(100_000)));
+        Value.Struct arguments = Value.Struct.EMPTY.with("all", new Value.Array(Collections.nCopies(120, document)));
+        Sent bulk = tabs.send(
+                "a",
+                "store.execute",
+                Tabs.query("INSERT INTO d DOCUMENTS (:all)")
+                        .with("args", arguments)
+                        .with("settled", Value.of(2)));
+        Value reply = bulk.reply();
+        tabs.cutPower(1);
+        assertThat(stored()).containsExactly("a/2");
+        assertThat(tabs.resend(bulk).reply()).isEqualTo(reply);
+        assertThat(Tabs.n(tabs.execute("SELECT COUNT(*) AS n FROM d"))).isEqualTo(120);
     }
 
     @Test
