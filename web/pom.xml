@@ -11,6 +11,9 @@
 
   <properties>
     <teavm>0.16.0</teavm>
+    <ibid.wasm.skip>false</ibid.wasm.skip>
+    <!-- With names, the stack traces and profiles of the Wasm are readable, and its file is twice as large. -->
+    <ibid.wasm.names>false</ibid.wasm.names>
     <!-- Users get this module as Wasm in the npm package. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -28,4 +31,41 @@
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-cli</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ibid</groupId><artifactId>ibid-testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>wasm</id>
+            <phase>process-classes</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${ibid.wasm.skip}</skip>
+              <executable>${java.home}/bin/java</executable>
+              <arguments>
+                <argument>@${project.basedir}/compiler.options</argument>
+                <argument>-Dibid.wasm.names=${ibid.wasm.names}</argument>
+                <argument>-classpath</argument>
+                <classpath/>
+                <argument>io.ibid.web.compiler.WasmCompiler</argument>
+                <argument>io.ibid.web.js.Main</argument>
+                <argument>${project.basedir}/target/wasm</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+
+  <profiles>
+    <profile>
+      <id>quick</id>
+      <activation><property><name>ibid.quick</name></property></activation>
+      <properties><ibid.wasm.skip>true</ibid.wasm.skip></properties>
+    </profile>
+  </profiles>
 </project>

@@ -1,11 +1,15 @@
 package io.ibid.web.compiler;
 
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.teavm.backend.wasm.model.WasmFunction;
+import org.teavm.backend.wasm.model.WasmModule;
 import org.teavm.callgraph.CallGraph;
 import org.teavm.callgraph.CallGraphNode;
 import org.teavm.diagnostics.DefaultProblemTextConsumer;
@@ -34,6 +38,21 @@ final class Problems {
             callersByProblem.forEach((problem, callers) ->
                     report.append('\n').append(problem).append("\n    ").append(callers));
             throw new IllegalStateException(report.toString());
+        }
+    }
+
+    /** Threads and weak references compile, but need imports that our loader leaves out. It builds some names from a type or an arity. */
+    static void requireImports(WasmModule module, String loader) {
+        Set<String> words = new HashSet<>(List.of(loader.split("\\W+")));
+        for (WasmFunction function : module.functions) {
+            String name = function.getImportName();
+            if (name != null
+                    && !function.getImportModule().equals("teavmMath")
+                    && !words.contains(name)
+                    && !words.contains(name.replaceAll("^(un)?wrap|\\d+$", ""))) {
+                throw new IllegalStateException("runtime.js lacks the import " + function.getImportModule() + "." + name
+                        + " of " + function.getName());
+            }
         }
     }
 

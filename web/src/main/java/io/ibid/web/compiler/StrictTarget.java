@@ -5,6 +5,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.teavm.backend.wasm.TeaVMWasmGCHost;
 import org.teavm.backend.wasm.WasmGCTarget;
+import org.teavm.backend.wasm.model.WasmModule;
 import org.teavm.model.Instruction;
 import org.teavm.model.MethodReader;
 import org.teavm.model.Program;
@@ -15,12 +16,14 @@ import org.teavm.vm.TeaVMTargetController;
 /** TeaVM's Wasm GC back end, with its checks of nulls, bounds and casts, and with the class initializations that its optimizer drops. */
 // TeaVM finds its plug-ins by the interfaces that the class itself declares.
 final class StrictTarget extends WasmGCTarget implements TeaVMWasmGCHost {
+    private @Nullable WasmModule module;
     private @Nullable ClassInitInsertion initializations;
     private Predicate<String> isInitializedLazily = name -> true;
 
     StrictTarget(boolean keepsNames) {
         setStrict(true);
         setObfuscated(!keepsNames);
+        contributeToCodeGen((context, registry) -> module = context.module());
         contributeToCodeGen((context, registry) ->
                 context.initializerRegistry().register(start -> StartFunction.split(context.module(), start)));
     }
@@ -46,5 +49,9 @@ final class StrictTarget extends WasmGCTarget implements TeaVMWasmGCHost {
                 init.delete();
             }
         }
+    }
+
+    WasmModule module() {
+        return Objects.requireNonNull(module, "nothing is compiled yet");
     }
 }

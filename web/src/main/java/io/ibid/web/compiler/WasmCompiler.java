@@ -1,11 +1,14 @@
 package io.ibid.web.compiler;
 
+import io.ibid.core.value.Sha256;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.teavm.model.ClassHolder;
@@ -25,16 +28,34 @@ public final class WasmCompiler {
 
     private WasmCompiler() {}
 
-    /** Arguments: the main class, the output folder, and the class path. With {@code -Dibid.wasm.names=true}, stack traces name methods. */
+    /** Arguments: the main class and the output folder. Compiles from its own class path, unless that is the same as last time. */
     public static void main(String[] arguments) throws IOException {
-        List<File> classPath =
-                Stream.of(arguments[2].split(File.pathSeparator)).map(File::new).toList();
-        compile(
-                arguments[0],
-                Path.of(arguments[1]),
-                classPath,
-                TeaVMOptimizationLevel.ADVANCED,
-                Boolean.getBoolean("ibid.wasm.names"));
+        List<File> classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(File::new)
+                .toList();
+        Path folder = Path.of(arguments[1]);
+        boolean keepsNames = Boolean.getBoolean("ibid.wasm.names");
+        String inputs = arguments[0] + " " + keepsNames + " " + hash(classPath) + " ";
+        List<File> outputs = Stream.of(WASM, "runtime.js", "runtime.d.ts")
+                .map(name -> folder.resolve(name).toFile())
+                .toList();
+        Path stamp = folder.resolve("stamp");
+        if (!Files.exists(stamp) || !Files.readString(stamp).equals(inputs + hash(outputs))) {
+            compile(arguments[0], folder, classPath, TeaVMOptimizationLevel.ADVANCED, keepsNames);
+            Files.writeString(stamp, inputs + hash(outputs));
+        }
+    }
+
+    private static String hash(List<File> roots) throws IOException {
+        MessageDigest digest = Sha256.digest();
+        for (File root : roots) {
+            try (Stream<Path> files = root.exists() ? Files.walk(root.toPath()) : Stream.empty()) {
+                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                    digest.update(Files.readAllBytes(file));
+                }
+            }
+        }
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     /** Returns the finished compiler, which knows what is reachable. */
@@ -56,7 +77,8 @@ public final class WasmCompiler {
                 }
                 return type;
             };
-            TeaVM vm = new TeaVMBuilder(new StrictTarget(keepsNames))
+            StrictTarget target = new StrictTarget(keepsNames);
+            TeaVM vm = new TeaVMBuilder(target)
                     .setClassLoader(loader)
                     .setReferenceCache(references)
                     .setResourceProvider(resources)
@@ -69,10 +91,12 @@ public final class WasmCompiler {
             MemoryBuildTarget output = new MemoryBuildTarget();
             vm.build(output, WASM);
             Problems.requireNone(vm);
+            String runtime = read(resources, "runtime.js");
+            Problems.requireImports(target.module(), runtime);
             byte[] wasm = output.getContent(WASM);
             Files.createDirectories(folder);
             Files.write(folder.resolve(WASM), wasm);
-            Files.writeString(folder.resolve("runtime.js"), read(resources, "runtime.js") + scripts.usedBy(wasm));
+            Files.writeString(folder.resolve("runtime.js"), runtime + scripts.usedBy(wasm));
             Files.writeString(folder.resolve("runtime.d.ts"), read(resources, "runtime.d.ts"));
             return vm;
         }
