@@ -1,4 +1,5 @@
 import io.ibid.Ditto;
+import io.ibid.DittoAuthenticationProvider;
 import io.ibid.DittoConfig;
 import io.ibid.DittoFactory;
 import io.ibid.DittoQueryResult;
@@ -51,9 +52,10 @@ public final class Tasks {
     }
 
     private static Map<String, String> options(String[] args) {
-        Map<String, String> options = new HashMap<>(Map.of("--data", "./tasks"));
+        Map<String, String> options = new HashMap<>(Map.of("--data", "./tasks", "--token", "open-sesame"));
         if (args.length % 2 != 0) {
-            System.err.println("Options: --data FOLDER, --shared-key FILE, --listen PORT, --connect PORT");
+            System.err.println(
+                    "Options: --data FOLDER, --shared-key FILE, --listen PORT, --connect PORT, --server URL, --token TOKEN");
             System.exit(2);
         }
         for (int i = 0; i < args.length; i += 2) {
@@ -65,10 +67,20 @@ public final class Tasks {
     private static Ditto open(Map<String, String> options) throws IOException {
         // With a shared key, the terminals find each other on the local network.
         String keyFile = options.get("--shared-key");
-        Ditto ditto = DittoFactory.create(new DittoConfig.Builder("tasks")
-                .smallPeersOnlyConnect(keyFile == null ? null : Files.readString(Path.of(keyFile)))
-                .persistenceDirectory(options.get("--data"))
-                .build());
+        String server = options.get("--server");
+        DittoConfig.Builder builder = new DittoConfig.Builder("tasks").persistenceDirectory(options.get("--data"));
+        if (server == null) {
+            builder.smallPeersOnlyConnect(keyFile == null ? null : Files.readString(Path.of(keyFile)));
+        } else {
+            builder.serverConnect(server);
+        }
+        Ditto ditto = DittoFactory.create(builder.build());
+        if (server != null) {
+            ditto.getAuth()
+                    .setExpirationHandler((it, timeLeft) -> it.getAuth()
+                            .login(options.get("--token"), DittoAuthenticationProvider.development())
+                            .thenRun(() -> {}));
+        }
         ditto.updateTransportConfig(config -> {
             if (options.containsKey("--listen")) {
                 int port = Integer.parseInt(options.get("--listen"));

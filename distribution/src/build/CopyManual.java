@@ -16,7 +16,7 @@ final class CopyManual {
 
     /** The tests of the examples, and what builds have left. */
     private static final Pattern LEFT_OUT = Pattern.compile(
-            "examples/(pom\\.xml|src|android-tests|android/(local\\.properties|app/src/main/assets))|.*/(target|build|\\..*)");
+            "examples/(pom\\.xml|src|android-tests|web/(node_modules|dist|package-lock\\.json)|android/(local\\.properties|app/src/main/assets))|.*/(target|build|\\..*)");
 
     private CopyManual() {}
 

@@ -10,6 +10,13 @@ export type ChunkSource = (offset: number) => Promise<Uint8Array>;
 
 const unreachable = new FinalizationRegistry<Pin>((pin) => pin.release());
 
+const restoring = new WeakMap<Connection, Promise<unknown>>();
+
+/** Settles once the contents that were found lost are stored again. A write waits for that, since it may have their tokens. */
+export function contentsRestored(connection: Connection): Promise<unknown> | undefined {
+  return restoring.get(connection);
+}
+
 /** Keeps a content from the engine's garbage collection, also with a new leader, and reads it. */
 export class Pin {
   readonly id: string;
@@ -42,6 +49,7 @@ export class Pin {
   #onLost(error: DittoError): void {
     if (this.#source && error.code === 'store/attachment-not-found') {
       this.#watch = upload(this.#connection, this.#source, () => this.#register());
+      restoring.set(this.#connection, Promise.allSettled([contentsRestored(this.#connection), this.#watch]));
       this.#watch.catch((cause) => Logger.error(`Storing the attachment ${this.id} again failed: ${messageOf(cause)}`));
     }
   }

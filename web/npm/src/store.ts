@@ -5,6 +5,7 @@ import {
   type AttachmentToken,
   createAttachment,
 } from './attachment.ts';
+import { contentsRestored } from './attachment-content.ts';
 import { AttachmentFetcher, type AttachmentFetchHandler } from './attachment-fetcher.ts';
 import type { Connection } from './connection.ts';
 import type { Ditto } from './ditto.ts';
@@ -79,7 +80,10 @@ export class Store implements QueryExecuting {
     const reply = SELECT.test(query)
       ? this.#connection.request<Reply>('store.execute', call, onPart)
       : this.#writes.send<Reply>('store.execute', call, onPart);
-    return reader.takeResult(await reply);
+    const result = reader.takeResult(await reply);
+    // A read inside a transaction must not wait for the write lock.
+    await (result.commitID ? contentsRestored(this.#connection) : undefined);
+    return result;
   }
 
   /**
@@ -143,7 +147,9 @@ export class Store implements QueryExecuting {
     const outcome = Transaction.run(context, scope, options ?? {});
     this.#transactions.add(outcome);
     try {
-      return await outcome;
+      const value = await outcome;
+      await (options?.isReadOnly ? undefined : contentsRestored(this.#connection));
+      return value;
     } finally {
       this.#transactions.delete(outcome);
     }

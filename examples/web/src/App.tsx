@@ -1,0 +1,86 @@
+import type { DQLQueryArguments } from '@ibid/sdk';
+import { useDitto, useQuery } from '@ibid/sdk/react';
+import { useRef, useState } from 'react';
+import type { Task } from './database';
+import { StorageNotice } from './StorageNotice';
+import { SyncProblems, SyncStatus } from './SyncStatus';
+import { TaskRow } from './TaskRow';
+
+export function App() {
+  const ditto = useDitto();
+  const tasks = useQuery<Task>('SELECT * FROM tasks WHERE deleted = false ORDER BY createdAt, _id');
+  const undelivered = useQuery<{ document_id: string; reason: string }>(
+    "SELECT document_id, reason FROM system:undelivered WHERE `collection` = 'tasks'",
+  );
+  const [title, setTitle] = useState('');
+  const [writeError, setWriteError] = useState<Error>();
+  const input = useRef<HTMLInputElement>(null);
+
+  async function write(statement: string, args: DQLQueryArguments): Promise<boolean> {
+    try {
+      await ditto.store.execute(statement, args);
+      setWriteError(undefined);
+      return true;
+    } catch (error) {
+      setWriteError(error as Error);
+      return false;
+    }
+  }
+
+  async function add() {
+    const task = { title: title.trim(), done: false, deleted: false, createdAt: Date.now() };
+    setTitle('');
+    if (task.title && !(await write('INSERT INTO tasks DOCUMENTS (:task)', { task }))) {
+      setTitle((typed) => typed || task.title);
+    }
+  }
+
+  /** A flag keeps the task removed even if somebody else ticks it off at the same time. */
+  function remove(id: string) {
+    input.current?.focus();
+    write('UPDATE tasks SET deleted = true WHERE _id = :id', { id });
+  }
+
+  const reasons = new Map(undelivered.data.map((row) => [row.document_id, row.reason]));
+  const error = writeError ?? tasks.error ?? undelivered.error;
+  return (
+    <>
+      <header>
+        <h1>Tasks</h1>
+        {!undelivered.isLoading && <SyncStatus undelivered={reasons.size} />}
+      </header>
+      <form
+        onSubmit={(event) => {
+          event.preventDefault();
+          add();
+        }}
+      >
+        <input
+          ref={input}
+          aria-label="New task"
+          placeholder="What needs doing?"
+          value={title}
+          onChange={(event) => setTitle(event.target.value)}
+        />
+        <button type="submit">Add</button>
+      </form>
+      {error && <p role="alert">{error.message}</p>}
+      <ul aria-label="Tasks">
+        {tasks.data.map((task) => (
+          <TaskRow
+            key={task._id}
+            task={task}
+            undelivered={reasons.get(task._id)}
+            onDone={(done) => write('UPDATE tasks SET done = :done WHERE _id = :id', { done, id: task._id })}
+            onRemove={() => remove(task._id)}
+          />
+        ))}
+      </ul>
+      {!tasks.isLoading && tasks.data.length === 0 && <p className="hint">Nothing to do.</p>}
+      <footer>
+        <SyncProblems />
+        <StorageNotice />
+      </footer>
+    </>
+  );
+}

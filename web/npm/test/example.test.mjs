@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { cpSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { sources } from './support/project.mjs';
+import { copyExample, runTool } from './support/react-project.mjs';
+
+const root = copyExample();
+
+test('examples/web passes Biome and the type check', () => {
+  cpSync(join(sources, 'biome.json'), join(root, 'biome.json'));
+  runTool(root, ['biome', 'check', '--error-on-warnings']);
+  runTool(root, ['tsc']);
+});
+
+test('examples/web names the versions that it is tested with', () => {
+  const [example, tested] = [root, sources].map((folder) => JSON.parse(readFileSync(join(folder, 'package.json'))));
+  for (const [name, version] of Object.entries({ ...example.dependencies, ...example.devDependencies })) {
+    assert.equal(version, tested.devDependencies[name], name);
+  }
+});

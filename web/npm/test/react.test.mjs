@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { build } from 'esbuild';
+import { browsers, launch } from './support/harness.mjs';
+import { project, sources } from './support/project.mjs';
+
+await build({
+  stdin: {
+    contents: `export { createElement, StrictMode } from 'react'; export { createRoot } from 'react-dom/client'; export * from '@ibid/sdk/react';`,
+    resolveDir: project(),
+  },
+  nodePaths: [join(sources, 'node_modules')],
+  bundle: true,
+  format: 'esm',
+  outfile: join(project(), 'react.js'),
+});
+
+/** Defines `render`, which shows a query under StrictMode, and `shown`, which waits for a text. */
+async function prepare({ Ditto }) {
+  const {
+    createElement: h,
+    createRoot,
+    StrictMode,
+    DittoProvider,
+    useQuery,
+    useSubscription,
+  } = await import('/react.js');
+  const element = document.createElement('div');
+  const root = createRoot(element);
+  // biome-ignore lint/correctness/noComponentHookFactories: this function travels to the page, and runs once
+  function Cars({ query = 'SELECT * FROM cars WHERE n = :n', n }) {
+    const { data, isLoading, error } = useQuery(query, { n });
+    const subscription = useSubscription(query, { n });
+    renders.push(
+      error
+        ? `${error.code} ${subscription.error?.code}`
+        : `${n}: ${isLoading ? 'loading' : data.map((car) => car._id)}`,
+    );
+    return renders.at(-1);
+  }
+  const opening = Ditto.open();
+  Object.assign(globalThis, {
+    renders: [],
+    ditto: await opening,
+    shown: (text) => until(() => element.textContent === text),
+    render(props, ditto = opening) {
+      const provider = { ditto, fallback: 'opening', renderError: (error) => error.message };
+      root.render(h(StrictMode, null, h(DittoProvider, provider, h(Cars, props))));
+    },
+  });
+}
+
+for (const name of browsers) {
+  test(`React in ${name}`, async (t) => {
+    const tab = await (await launch(t, name)).tab();
+    await tab.run(prepare);
+
+    await t.test('a query is live, and keeps its one observer while the arguments are equal', async () => {
+      const outcome = await tab.run(async () => {
+        render({ n: 1 });
+        await shown('1: ');
+        const [observer] = ditto.store.observers;
+        await ditto.store.execute("INSERT INTO cars DOCUMENTS ({'_id': 'a', 'n': 1}), ({'_id': 'b', 'n': 2})");
+        await shown('1: a');
+        return [observer.isCancelled, ditto.store.observers.length, ditto.sync.subscriptions.length];
+      });
+      assert.deepEqual(outcome, [false, 1, 1]);
+    });
+
+    await t.test('other arguments never show the former rows', async () => {
+      const texts = await tab.run(async () => {
+        render({ n: 2n });
+        await shown('2: b');
+        return [...new Set(renders.filter((text) => text.startsWith('2')))];
+      });
+      assert.deepEqual(texts, ['2: loading', '2: b']);
+    });
+
+    await t.test('a bad query or argument is an error, which the next query clears', () =>
+      tab.run(async () => {
+        render({ query: 'SELEKT' });
+        await shown('query/invalid query/invalid');
+        render({ n: () => 1 });
+        await shown('query/arguments-invalid query/arguments-invalid');
+        render({ n: 1 });
+        await shown('1: a');
+      }),
+    );
+
+    await t.test('the provider shows its fallback and its error, and unmounting cancels everything', () =>
+      tab.run(async () => {
+        const { promise, reject } = Promise.withResolvers();
+        render({}, promise);
+        await shown('opening');
+        reject(new Error('no space'));
+        await shown('no space');
+        await until(() => ditto.store.observers.length + ditto.sync.subscriptions.length === 0);
+      }),
+    );
+  });
+}
