@@ -76,7 +76,10 @@ export class Pin {
     if (watch !== this.#watch) {
       return this.read(offset);
     }
-    throw new DittoError('store/attachment-not-found', `The attachment ${this.id} is gone from here; fetch it again`);
+    throw new DittoError(
+      'store/attachment-not-found',
+      `The attachment ${this.id} was closed or deleted; fetch it again`,
+    );
   }
 }
 

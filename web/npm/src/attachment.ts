@@ -15,7 +15,7 @@ export interface AttachmentToken {
 /** The content of a new attachment. A string is the path of a file, in Node. */
 export type AttachmentSource = string | ArrayBufferView | ArrayBuffer | Blob;
 
-/** A content that is on this device, and stays while this object is reachable. As an argument of a statement, it is its token. */
+/** A content that is on this device, and stays until this object is closed or unreachable. As an argument of a statement, it is its token. */
 export class Attachment implements AttachmentToken {
   /** A hash of the content. */
   readonly id: string;
@@ -65,6 +65,11 @@ export class Attachment implements AttachmentToken {
     } catch (cause) {
       throw fileError(`Copying the attachment ${this.id} to ${path}`, cause);
     }
+  }
+
+  /** Lets the device delete the content once no document refers to it. This object then reads nothing. */
+  close(): void {
+    this.#pin.release();
   }
 
   toJSON(): AttachmentToken {

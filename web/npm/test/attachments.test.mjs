@@ -62,6 +62,14 @@ test('attachments in Node', async (t) => {
       ['validation/type-mismatch', () => store.newAttachment(7)],
       ['validation/type-mismatch', () => store.newAttachment('1.in', { width: 7 })],
       ['query/execution', () => store.transaction(() => store.newAttachment('1.in'))],
+      [
+        'store/attachment-not-found',
+        async () => {
+          const photo = await store.newAttachment('1.in');
+          photo.close();
+          await photo.data();
+        },
+      ],
       ['io/already-exists', async () => (await store.newAttachment('1.in')).copyToPath('0.in')],
       ['store/attachment-token-invalid', () => store.fetchAttachment(undefined)],
       ['store/attachment-token-invalid', () => store.fetchAttachment({ id: 'x', len: 1 })],

@@ -65,7 +65,8 @@ function Permissions({ node, facts: { permissions, expiresAt } }) {
 function Disk({ disk }) {
   if (!disk) return html`<${Unknown} />`;
   const sizes = disk.folders.map(([title, size]) => [title, bytes(size)]);
-  return html`<${Properties} entries=${[...sizes, ['Free', `${bytes(disk.free)} of ${bytes(disk.capacity)}`]]} />`;
+  const free = disk.capacity ? [['Free', `${bytes(disk.free)} of ${bytes(disk.capacity)}`]] : [];
+  return html`<${Properties} entries=${[...sizes, ...free]} />`;
 }
 
 function Collections({ collections }) {
