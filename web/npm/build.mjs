@@ -9,6 +9,7 @@ process.chdir(fileURLToPath(new URL('.', import.meta.url)));
 const wasm = resolve('../target/wasm');
 const out = resolve('../target/npm');
 const { scripts, devDependencies, ...manifest } = JSON.parse(readFileSync('package.json', 'utf8'));
+const tarball = resolve(`../target/ibid-sdk-${manifest.version}.tgz`);
 
 /** Returns the files that went into the bundle. */
 async function bundle(entry, name, options) {
@@ -43,6 +44,7 @@ if (!existsSync(join(wasm, 'ibid.wasm'))) {
   throw new Error(`${wasm} has no ibid.wasm. Run ./ibid package --npm, which compiles it`);
 }
 rmSync(out, { recursive: true, force: true });
+rmSync(tarball, { force: true });
 const inputs = await Promise.all([
   bundle('src/index.ts', 'index.js'),
   bundle('src/react.ts', 'react.js', { external: ['react'] }),
@@ -56,8 +58,7 @@ copyFileSync('README.md', join(out, 'README.md'));
 copyFileSync('../../LICENSE', join(out, 'LICENSE'));
 writeFileSync(join(out, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
 execFileSync('node_modules/.bin/tsc', ['--noCheck'], { stdio: ['ignore', 2, 2] });
-const packed = execFileSync('npm', ['pack', '--loglevel=error', '--no-update-notifier', '--pack-destination=..'], {
+execFileSync('npm', ['pack', '--loglevel=error', '--no-update-notifier', '--pack-destination=..'], {
   cwd: out,
-  encoding: 'utf8',
 });
-console.log(resolve('../target', packed.trim()));
+console.log(tarball);

@@ -21,6 +21,7 @@ export interface Failure {
 
 /** The first message to a worker. */
 export interface Start {
+  version: string;
   client: string;
   /** A client starts a new worker, with a new id, after a crash or a freeze. */
   worker: string;

@@ -1,4 +1,4 @@
-import { names, type Start, type ToPage, type ToWorker } from '../protocol.ts';
+import { names, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
 import { download, type Platform, type WorkerHandle } from './platform.ts';
 
 /** A module that declares one struct type, which is valid only with Wasm GC. */
@@ -40,7 +40,7 @@ class BrowserWorker implements WorkerHandle {
 
   #load([script, ...others]: string[]): void {
     if (!script) {
-      const message = `The worker of the database did not start from ${scripts.join(' or ')}. A Content-Security-Policy must allow that in worker-src`;
+      const message = `The worker of the database did not start from ${scripts.join(' or ')}. The script must be of version ${VERSION}, and a Content-Security-Policy must allow it in worker-src`;
       this.#receive({ type: 'rejected', failure: { code: 'unsupported', message } });
       return;
     }
@@ -112,7 +112,7 @@ export const browser: Platform = {
   // Bundlers recognise `new URL(literal, import.meta.url)`, and copy the file.
   readWasm: (location) => download(location ?? outsideViteCache(new URL('./ibid.wasm', import.meta.url))),
 
-  /** A copy of the script serves when the package is on another origin, and when a worker restarts offline. */
+  /** A copy of the script serves when the package is on another origin, and when a worker restarts offline or after an update of the site. */
   async prepare() {
     const url = outsideViteCache(new URL('./ibid-worker.js', import.meta.url));
     const copy = URL.createObjectURL(new Blob([await download(url)], { type: 'text/javascript' }));

@@ -2,7 +2,7 @@ import { encode } from '../cbor.ts';
 import type { Connection, Watch } from '../connection.ts';
 import { asDittoError, DittoError, engineError } from '../errors.ts';
 import { Logger } from '../logger.ts';
-import { randomId, type Start, type ToPage } from '../protocol.ts';
+import { randomId, type Start, type ToPage, VERSION } from '../protocol.ts';
 import type { OpenOptions } from '../worker/wasm.ts';
 import { PendingCalls } from './calls.ts';
 import type { Platform, WorkerHandle } from './platform.ts';
@@ -117,7 +117,7 @@ export class Client implements Connection {
         return;
       }
       const id = randomId();
-      const start = { client: this.#id, worker: id, options: this.#options, wasm };
+      const start = { version: VERSION, client: this.#id, worker: id, options: this.#options, wasm };
       const worker = this.#platform.startWorker(start, (message) => {
         if ('id' in this.#phase && this.#phase.id === id) {
           this.#receive(message, id, worker);

@@ -2,7 +2,7 @@
 
 import { decode } from '../cbor.ts';
 import { messageOf } from '../errors.ts';
-import { names, type Start, type ToPage, type ToWorker } from '../protocol.ts';
+import { names, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
 import { openDisk } from './disk-browser.ts';
 import { announce, campaign, tryHold } from './election.ts';
 import { Leader } from './leader.ts';
@@ -62,6 +62,10 @@ async function run(start: Start): Promise<void> {
 }
 
 scope.onmessage = ({ data: start }: MessageEvent<Start>) => {
+  if (start.version !== VERSION) {
+    // The site was updated since the page loaded. The page now starts its copy of the old script.
+    throw new Error(`the worker has version ${VERSION}, and its page ${start.version}`);
+  }
   scope.onmessage = ({ data }) => receive(data);
   scope.addEventListener('error', (event) => crash(start, event, event.error ?? event.message));
   scope.addEventListener('unhandledrejection', (event) => crash(start, event, event.reason));

@@ -116,13 +116,16 @@ test('faults of tabs in Chromium', { skip: !browsers.includes('chromium') }, asy
     assert.equal(await incrementIn(leader), 2);
   });
 
-  await t.test("the leader's page is paused in a debugger", async (t) => {
-    const [leader, follower] = await openTabs(t, runtime, 2);
+  await t.test('a page that is paused in a debugger takes over, and serves other tabs', async (t) => {
+    const [first, leader] = await openTabs(t, runtime, 2);
+    const database = await first.run(() => ditto.config.databaseID);
     const devtools = await leader.page.createCDPSession();
     await devtools.send('Debugger.enable');
     const paused = new Promise((resolve) => devtools.once('Debugger.paused', resolve));
     const resumed = leader.page.evaluate('debugger');
     await paused;
+    await first.close();
+    const follower = await openCounter(await runtime.tab(), database);
     assert.equal(await incrementIn(follower), 1);
     await devtools.send('Debugger.resume');
     await resumed;

@@ -82,9 +82,12 @@ for (const name of browsers) {
       const origin = await serve(t, { root });
       const old = await openCounter(await runtime.tab(origin), 'versions');
       await incrementIn(old);
-      const worker = join(root, 'node_modules/@ibid/sdk/dist/ibid-worker.js');
       const version = await old.run(({ Ditto }) => Ditto.VERSION);
-      writeFileSync(worker, readFileSync(worker, 'utf8').replaceAll(`"${version}"`, '"99.0.0"'));
+      for (const script of ['index.js', 'ibid-worker.js']) {
+        const file = join(root, 'node_modules/@ibid/sdk/dist', script);
+        writeFileSync(file, readFileSync(file, 'utf8').replaceAll(`"${version}"`, '"99.0.0"'));
+      }
+      await old.run(({ Ditto }) => Ditto.open(ditto.config).then((second) => second.close()));
       const next = await runtime.tab(origin);
       await assert.rejects(openCounter(next, 'versions'), /already open with version .* this is 99.0.0/);
       await old.run(() => ditto.close());
