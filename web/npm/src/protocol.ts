@@ -51,8 +51,8 @@ export interface Answer {
 }
 
 export type ToPage =
-  /** The worker runs. If the page has Web Locks, the worker holds that of its id. */
-  | { type: 'started'; hasLocks: boolean }
+  /** The worker runs. If it shares the database with other tabs, it holds the lock of its id. */
+  | { type: 'started'; isShared: boolean }
   /** A session begins, in which the engine knows none of the client's calls. */
   | { type: 'attached'; session: string }
   | { type: 'answers'; answers: Answer[] }

@@ -49,7 +49,7 @@ class BrowserWorker implements WorkerHandle {
     let hasStarted = false;
     const onMessage = ({ data }: MessageEvent<ToPage>) => {
       hasStarted = true;
-      if (data.type === 'started' && data.hasLocks) {
+      if (data.type === 'started' && data.isShared) {
         this.#reportExit();
       }
       this.#receive(data);

@@ -132,7 +132,7 @@ export class Client implements Connection {
   #receive(message: ToPage, id: string, worker: WorkerHandle): void {
     switch (message.type) {
       case 'started':
-        if (!message.hasLocks) {
+        if (!message.isShared) {
           // This worker blocks no other tab, and has the only copy of the data. So it may freeze with its page.
           this.#lifecycle.abort();
         }

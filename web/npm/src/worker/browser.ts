@@ -3,7 +3,7 @@
 import { decode } from '../cbor.ts';
 import { messageOf } from '../errors.ts';
 import { names, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
-import { openDisk } from './disk-browser.ts';
+import { openDisk, opfsRoot } from './disk-browser.ts';
 import { announce, campaign, tryHold } from './election.ts';
 import { Leader } from './leader.ts';
 import { openNetwork } from './network-browser.ts';
@@ -41,10 +41,11 @@ function lead(start: Start): Leader {
 }
 
 async function run(start: Start): Promise<void> {
-  // An insecure or sandboxed page has no locks. It has no OPFS either, and is told that its database is in memory.
-  const hasLocks = await tryHold(names.workerLock(start.worker)).catch(() => false);
-  toPage({ type: 'started', hasLocks });
-  if (!hasLocks) {
+  // A database in memory is not shared, or this tab would lose its writes when another closes. `openDisk` reports a failing OPFS.
+  const hasFiles = await opfsRoot().then(Boolean, () => true);
+  const isShared = hasFiles && (await tryHold(names.workerLock(start.worker)).catch(() => false));
+  toPage({ type: 'started', isShared });
+  if (!isShared) {
     lead(start);
     return;
   }

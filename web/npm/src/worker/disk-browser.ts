@@ -36,7 +36,7 @@ function folderName(directory: string): string {
   return encodeURIComponent(directory).replace(/^\./, '%2E');
 }
 
-async function opfsRoot(): Promise<FileSystemDirectoryHandle | undefined> {
+export async function opfsRoot(): Promise<FileSystemDirectoryHandle | undefined> {
   if (!navigator.storage?.getDirectory || !('FileSystemSyncAccessHandle' in globalThis)) return undefined;
   try {
     return await navigator.storage.getDirectory();
