@@ -162,14 +162,15 @@ class ManualTest {
         return files(folder, Set.of(".md")).stream().map(Page::read).toList();
     }
 
-    /** Skips hidden folders and the output of builds, which other modules may be writing. */
+    /** Skips hidden folders, npm packages and the output of builds, which other modules may be writing. */
     private static List<Path> files(Path folder, Set<String> suffixes) throws IOException {
         List<Path> found = new ArrayList<>();
         Files.walkFileTree(folder, new SimpleFileVisitor<>() {
             @Override
             public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) {
                 String name = String.valueOf(directory.getFileName());
-                boolean isSkipped = !directory.equals(folder) && (name.startsWith(".") || name.equals("target"));
+                boolean isSkipped = !directory.equals(folder)
+                        && (name.startsWith(".") || name.equals("target") || name.equals("node_modules"));
                 return isSkipped ? FileVisitResult.SKIP_SUBTREE : FileVisitResult.CONTINUE;
             }
 
