@@ -1,9 +1,10 @@
 import type { Connection, Watch } from './connection.ts';
 import type { Ditto } from './ditto.ts';
-import { DittoError, engineError, messageOf } from './errors.ts';
+import { asDittoError, DittoError, engineError, messageOf } from './errors.ts';
 import { callHandler, Logger } from './logger.ts';
 import { Observer } from './observer.ts';
 import type { Failure } from './protocol.ts';
+import type { Waits } from './waits.ts';
 
 export type AuthenticationStatus = { isAuthenticated: boolean; userID: string | null };
 
@@ -15,6 +16,8 @@ export type AuthenticationExpirationHandler = (ditto: Ditto, timeUntilExpiration
 
 /** `hasLogin` stays true when a login expires, and ends with a logout. */
 type StatusEvent = { userID: string | null; hasLogin: boolean };
+
+type LoginEvent = { clientInfo: string | null; error: Failure | null };
 
 type Question = { question: number; leftMs: number };
 
@@ -32,6 +35,7 @@ export class Authenticator {
   readonly ready: Promise<void>;
   readonly #ditto: Ditto;
   readonly #connection: Connection;
+  readonly #waits: Waits;
   readonly #observers = new Set<() => void>();
   #status: AuthenticationStatus = Object.freeze({ isAuthenticated: false, userID: null });
   #hasLogin = false;
@@ -40,9 +44,10 @@ export class Authenticator {
   #questions: Watch | undefined;
 
   /** @internal */
-  constructor(ditto: Ditto, connection: Connection) {
+  constructor(ditto: Ditto, connection: Connection, waits: Waits) {
     this.#ditto = ditto;
     this.#connection = connection;
+    this.#waits = waits;
     this.loginSupported = ditto.config.connect.mode === 'server';
     this.ready = this.loginSupported ? new Promise((resolve) => this.#watchStatus(resolve)) : Promise.resolve();
   }
@@ -84,11 +89,16 @@ export class Authenticator {
   /** Resolves once statements see only what this user may see. A rejected token or an unreachable server is the result's `error`. */
   async login(token: string, provider: string): Promise<LoginResult> {
     this.#requireServer('log in');
-    const { clientInfo, error } = await this.#connection.request<{ clientInfo: string | null; error: Failure | null }>(
-      'auth.login',
-      { token, provider },
+    if (typeof token !== 'string' || typeof provider !== 'string') {
+      throw new DittoError(
+        'validation/invalid',
+        `login needs a token and a provider as strings, but got ${typeof token} and ${typeof provider}`,
+      );
+    }
+    return this.#waits.first<LoginEvent>('auth.login', { token, provider }).then(
+      ({ clientInfo, error }) => ({ clientInfo, error: error && engineError(error.code, error.message) }),
+      (thrown) => ({ clientInfo: null, error: asDittoError(thrown) }),
     );
-    return { clientInfo, error: error && engineError(error.code, error.message) };
   }
 
   /** Stops sync in all tabs, discards the login, and then runs `cleanup`. The documents stay, and so does undelivered work. */

@@ -16,6 +16,7 @@ import { Store } from './store.ts';
 import { Sync } from './sync.ts';
 import type { TransportConfig } from './transport-config.ts';
 import { type TransportConditionHandler, Transports } from './transports.ts';
+import { Waits } from './waits.ts';
 import type { OpenOptions } from './worker/wasm.ts';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
@@ -62,6 +63,7 @@ export class Ditto {
   readonly smallPeerInfo: SmallPeerInfo;
   readonly #stopEngineLog: () => void;
   readonly #connection: Client;
+  readonly #waits: Waits;
   readonly #transports: Transports;
   #closing: Promise<void> | undefined;
 
@@ -75,8 +77,9 @@ export class Ditto {
     this.#connection = connection;
     // The store makes the first call, which restores the system parameters at a new leader.
     this.store = new Store(this, connection);
-    this.sync = new Sync(this, connection);
-    this.auth = new Authenticator(this, connection);
+    this.#waits = new Waits(connection);
+    this.sync = new Sync(this, connection, this.#waits);
+    this.auth = new Authenticator(this, connection, this.#waits);
     this.#transports = new Transports(connection);
     this.storage = new DittoStorage(connection);
     this.#stopEngineLog = forwardEngineLog(connection);
@@ -167,6 +170,7 @@ export class Ditto {
     this.sync.close();
     await this.store.close();
     this.#stopEngineLog();
+    this.#waits.close();
     await this.#connection.close();
   }
 }

@@ -4,20 +4,21 @@ import { DittoError, messageOf } from './errors.ts';
 import { Logger } from './logger.ts';
 import { SyncSubscription } from './sync-subscription.ts';
 import type { DQLQueryArguments } from './values.ts';
+import type { Waits } from './waits.ts';
 
 /** Controls sync. The database syncs while any of its tabs has started sync, with the subscriptions of all tabs. */
 export class Sync {
   readonly ditto: Ditto;
   readonly #connection: Connection;
   readonly #subscriptions = new Set<SyncSubscription>();
-  /** Each fails one wait for a commit. */
-  readonly #waits = new Set<(error: unknown) => void>();
+  readonly #waits: Waits;
   #started: Watch | undefined;
 
   /** @internal */
-  constructor(ditto: Ditto, connection: Connection) {
+  constructor(ditto: Ditto, connection: Connection, waits: Waits) {
     this.ditto = ditto;
     this.#connection = connection;
+    this.#waits = waits;
   }
 
   /** Whether this instance has started sync, and neither `stop` nor a logout has ended it. */
@@ -100,28 +101,13 @@ export class Sync {
   }
 
   async #whenArrived(commit: bigint | number | undefined, peerKey: string | null, signal?: AbortSignal): Promise<void> {
-    signal?.throwIfAborted();
     if (commit == null) {
       throw new DittoError(
         'validation/invalid',
         'The result has no commitID to wait for: it is of a read, or of a transaction that has not committed',
       );
     }
-    const { promise, resolve, reject } = Promise.withResolvers<void>();
-    const onAbort = () => reject(signal?.reason);
-    const watch = this.#connection.watch<boolean>(
-      'sync.arrival',
-      { commit, peerKey },
-      (hasArrived) => hasArrived && resolve(),
-      reject,
-    );
-    this.#waits.add(reject);
-    signal?.addEventListener('abort', onAbort);
-    await promise.finally(() => {
-      watch.cancel();
-      this.#waits.delete(reject);
-      signal?.removeEventListener('abort', onAbort);
-    });
+    await this.#waits.first('sync.arrival', { commit, peerKey }, signal);
   }
 
   /** @internal */
@@ -129,9 +115,6 @@ export class Sync {
     this.stop();
     for (const subscription of this.subscriptions) {
       subscription.cancel();
-    }
-    for (const fail of this.#waits) {
-      fail(new DittoError('store/closed', 'The database was closed before the commit had arrived'));
     }
   }
 }

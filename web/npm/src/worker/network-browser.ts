@@ -24,7 +24,8 @@ async function diagnose(url: string, _thrown: unknown, signal: AbortSignal): Pro
       ? ['CLOSED', 'the connection broke during the request']
       : [
           'DENIED',
-          `the server does not allow pages of the origin ${self.origin}; start it with --cors-origin ${self.origin}, or check that the URL is that of an Ibid server`,
+          `the server does not allow pages of the origin ${self.origin}; start it with --cors-origin ${self.origin}` +
+            " (a proxy's error page, or a URL of another service, looks the same to a browser)",
         ];
   }
   if (!navigator.onLine) {

@@ -1,4 +1,5 @@
 /** The part `network` of the engine's host: `fetch` and WebSocket with callbacks. See `io.ibid.web.sync.Network`. */
+import { Socket } from './socket.ts';
 
 /** The kind is a constant of `ConnectionFailure.Kind`. One cause always has the same text, so that it is logged once. */
 export type Cause = [
@@ -9,15 +10,21 @@ export type Cause = [
 /** Finds out why a fetch has failed. */
 export type Diagnose = (url: string, thrown: unknown, signal: AbortSignal) => Cause | Promise<Cause>;
 
-type OnBytes = (bytes: Uint8Array) => void;
-type OnFailure = (...cause: Cause) => void;
+export type OnBytes = (bytes: Uint8Array) => void;
+export type OnFailure = (...cause: Cause) => void;
 
 /** A token must not follow a redirect, and the server reads no cookies. */
 const REQUEST: RequestInit = { redirect: 'manual', credentials: 'omit', cache: 'no-store' };
-const CLOSED_ABNORMALLY = 1006;
+const NO_UPGRADE: Cause = [
+  'OTHER',
+  'the server responds to HTTP, but the WebSocket failed. A proxy must pass on upgrades. For a page of another origin, ' +
+    'the server must be of version 0.3 or later, and a Content-Security-Policy must list the ws or wss URL in connect-src',
+];
 
 export class Network {
   readonly #diagnose: Diagnose;
+  /** The probe URLs of servers that are down. They get no WebSocket until they respond, since Firefox delays dials by up to a minute after failed ones. */
+  readonly #down = new Set<string>();
 
   constructor(diagnose: Diagnose) {
     this.#diagnose = diagnose;
@@ -63,57 +70,38 @@ export class Network {
   }
 
   connect(url: string, probeUrl: string, onOpen: () => void, onMessage: OnBytes, onClose: OnFailure) {
-    const abort = new AbortController();
-    const { signal } = abort;
-    let socket: WebSocket | undefined;
-    let phase: 'dialling' | 'probing' | 'open' = 'dialling';
-    const end = (cause: Cause) => signal.aborted || onClose(...cause);
-    const onBroken = (code: number, reason: string) => {
-      if (phase === 'open') {
-        const text = code === CLOSED_ABNORMALLY ? 'the connection broke' : 'closed by the remote peer';
-        end(['CLOSED', reason ? `${text}: ${reason}` : text]);
-      } else if (phase === 'dialling') {
-        phase = 'probing';
-        this.#whyNoSocket(probeUrl, signal).then(end);
-      }
-    };
-    try {
-      socket = new WebSocket(url);
-      socket.binaryType = 'arraybuffer';
-      socket.onopen = () => {
-        phase = 'open';
-        onOpen();
-      };
-      socket.onmessage = ({ data }) =>
-        typeof data === 'string'
-          ? end(['NOT_A_PEER', 'the remote side sent a text message'])
-          : signal.aborted || onMessage(new Uint8Array(data));
-      // Node 22 has no close event for a failed dial.
-      socket.addEventListener('error', () => onBroken(CLOSED_ABNORMALLY, ''), { signal });
-      socket.addEventListener('close', ({ code, reason }) => onBroken(code, reason), { signal });
-    } catch (thrown) {
-      queueMicrotask(() => end(['OTHER', `the platform forbids the WebSocket: ${thrown}`]));
-    }
-    return {
-      send: (message: Uint8Array<ArrayBuffer>) => socket?.readyState === WebSocket.OPEN && socket.send(message),
-      bufferedBytes: () => socket?.bufferedAmount ?? 0,
-      close() {
-        abort.abort();
-        socket?.close();
-      },
-    };
+    const socket = new Socket(onMessage, onClose);
+    this.#dial(socket, url, probeUrl, onOpen).then((cause) => cause && socket.fail(...cause));
+    return socket;
   }
 
-  async #whyNoSocket(probeUrl: string, signal: AbortSignal): Promise<Cause> {
-    const outcome = await this.#exchange(probeUrl, null, () => {}, signal);
-    if (typeof outcome !== 'number') {
-      return outcome;
+  /** Returns why the dial has failed, if it has. */
+  async #dial(socket: Socket, url: string, probeUrl: string, onOpen: () => void): Promise<Cause | undefined> {
+    const outage = this.#down.has(probeUrl) ? await this.#probe(probeUrl, socket.closed) : undefined;
+    if (outage || socket.closed.aborted) {
+      return outage;
     }
-    return [
-      'OTHER',
-      outcome === 200
-        ? 'the server responds to HTTP, but the WebSocket failed. A proxy must pass on upgrades. For a page of another origin, the server must be of version 0.3 or later, and a Content-Security-Policy must list the ws or wss URL in connect-src'
-        : `the WebSocket failed, and ${probeUrl} responded with HTTP status ${outcome}`,
-    ];
+    try {
+      return (await socket.open(url, onOpen))
+        ? undefined
+        : ((await this.#probe(probeUrl, socket.closed)) ?? NO_UPGRADE);
+    } catch (thrown) {
+      return ['OTHER', `the platform forbids the WebSocket: ${thrown}`];
+    }
+  }
+
+  /** Returns why the server is down, if it is. */
+  async #probe(url: string, signal: AbortSignal): Promise<Cause | undefined> {
+    const outcome = await this.#exchange(url, null, () => {}, signal);
+    // Under a rate limit, probes would use up the requests that the dials need.
+    if (typeof outcome === 'number' && outcome < 500) {
+      this.#down.delete(url);
+    } else {
+      this.#down.add(url);
+    }
+    if (outcome === 200) {
+      return undefined;
+    }
+    return typeof outcome === 'number' ? ['OTHER', `${url} responded with HTTP status ${outcome}`] : outcome;
   }
 }

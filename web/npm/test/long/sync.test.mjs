@@ -3,19 +3,30 @@ import { randomBytes } from 'node:crypto';
 import http from 'node:http';
 import { test } from 'node:test';
 import { launch, runtimes, serve, temporaryFolder, until } from '../support/harness.mjs';
-import { addOnServer, addPhoto, awaitCondition, awaitNames, notesOnServer, openNotes, photoHashOnServer } from '../support/notes.mjs';
+import {
+  addOnServer,
+  addPhoto,
+  awaitCondition,
+  awaitNames,
+  notesOnServer,
+  openNotes,
+  photoHashOnServer,
+} from '../support/notes.mjs';
 import { listen, Server, startIbid, startServer } from '../support/server.mjs';
 
 const noise = (length) => randomBytes(length).toString('base64').slice(0, length);
 
 /** Returns the message of the error, or null. */
 function tryLogin(tab, url, database = 'demo') {
-  return tab.run(async ({ Authenticator, Ditto, DittoConfig }, [url, database]) => {
-    const ditto = await Ditto.open(new DittoConfig(database, { mode: 'server', url }));
-    const { error } = await ditto.auth.login('dev', Authenticator.DEVELOPMENT_PROVIDER);
-    await ditto.close();
-    return error?.message ?? null;
-  }, [url, database]);
+  return tab.run(
+    async ({ Authenticator, Ditto, DittoConfig }, [url, database]) => {
+      const ditto = await Ditto.open(new DittoConfig(database, { mode: 'server', url }));
+      const { error } = await ditto.auth.login('dev', Authenticator.DEVELOPMENT_PROVIDER);
+      await ditto.close();
+      return error?.message ?? null;
+    },
+    [url, database],
+  );
 }
 
 /** Each gets a new tab, directory and user, and a link of its own. */
@@ -61,11 +72,25 @@ const everywhere = {
   async 'a proxy that drops upgrades is named'({ t, tab, server, options }) {
     const proxy = http.createServer((request, response) => {
       const { method, headers } = request;
-      request.pipe(http.request(server.url + request.url, { method, headers }, (from) => from.pipe(response.writeHead(from.statusCode, from.headers))));
+      request.pipe(
+        http.request(server.url + request.url, { method, headers }, (from) =>
+          from.pipe(response.writeHead(from.statusCode, from.headers)),
+        ),
+      );
     });
     proxy.on('upgrade', (_, socket) => socket.destroy());
     await openNotes(tab, { ...options, url: server.urlAt(await listen(t, proxy)) });
     await awaitCondition(tab, 'A proxy must pass on upgrades');
+  },
+
+  async 'a login that gets no response does not delay closing'({ t, tab, options }) {
+    await openNotes(tab, { ...options, url: `http://127.0.0.1:${await listen(t, http.createServer())}` });
+    const code = await tab.run(async () => {
+      const login = ditto.auth.login(token, 'staff');
+      await ditto.close();
+      return (await login).error.code;
+    });
+    assert.equal(code, 'store/closed');
   },
 
   async 'a login is renewed, and one that has expired is replaced'({ tab, server, user, options }) {
@@ -123,14 +148,17 @@ const everywhere = {
 
   async 'a guest syncs with the HTTP listener of a peer'({ tab, peer, user }) {
     await addOnServer(peer, user, 'of the peer');
-    await tab.run(async ({ Ditto, DittoConfig }, [url, user]) => {
-      const ditto = await Ditto.open(new DittoConfig('demo', { mode: 'smallPeersOnly' }, user));
-      ditto.setOfflineOnlyLicenseToken('any');
-      ditto.sync.registerSubscription('SELECT * FROM notes WHERE _id.owner = :user', { user });
-      ditto.sync.start();
-      ditto.updateTransportConfig((config) => config.connect.websocketURLs.push(url));
-      await until(async () => (await ditto.store.execute('SELECT * FROM notes')).items.length === 1);
-    }, [peer.url, user]);
+    await tab.run(
+      async ({ Ditto, DittoConfig }, [url, user]) => {
+        const ditto = await Ditto.open(new DittoConfig('demo', { mode: 'smallPeersOnly' }, user));
+        ditto.setOfflineOnlyLicenseToken('any');
+        ditto.sync.registerSubscription('SELECT * FROM notes WHERE _id.owner = :user', { user });
+        ditto.sync.start();
+        ditto.updateTransportConfig((config) => config.connect.websocketURLs.push(url));
+        await until(async () => (await ditto.store.execute('SELECT * FROM notes')).items.length === 1);
+      },
+      [peer.url, user],
+    );
   },
 };
 
@@ -173,7 +201,14 @@ const inChromium = {
     await session.send('Page.setWebLifecycleState', { state: 'frozen' });
     await tab.run(() => ditto.auth.logout());
     await session.send('Page.setWebLifecycleState', { state: 'active' });
-    assert.deepEqual(await frozen.run(() => until(() => !ditto.sync.isActive).then(names).then(() => asked)), []);
+    assert.deepEqual(
+      await frozen.run(() =>
+        until(() => !ditto.sync.isActive)
+          .then(names)
+          .then(() => asked),
+      ),
+      [],
+    );
     await frozen.close();
   },
 

@@ -101,6 +101,11 @@ public final class Engine {
         return new Parameters(false, Map.of(), configured);
     }
 
+    /** Runs what a page has sent, on the loop and in order. */
+    public void post(Runnable task) {
+        sync.whenReady(() -> loop.execute(task));
+    }
+
     public Database database() {
         return database;
     }

@@ -12,7 +12,7 @@ import org.teavm.jso.typedarrays.Uint8Array;
 
 /** The exports of the Wasm module, which runs one database. All but {@link #open} only post a task, so they take effect in order. */
 public final class Main {
-    private record Running(Loop loop, Calls calls, Engine engine) {}
+    private record Running(Calls calls, Engine engine) {}
 
     private static @Nullable Running running;
 
@@ -27,7 +27,6 @@ public final class Main {
         try {
             Value.Struct options = (Value.Struct) Cbor.decodeAny(JsBytes.toJava(optionsCbor));
             running = new Running(
-                    loop,
                     calls,
                     new Engine(
                             loop,
@@ -75,7 +74,7 @@ public final class Main {
     private static void post(Consumer<Running> task) {
         Running open = running;
         if (open != null) {
-            open.loop().execute(() -> task.accept(open));
+            open.engine().post(() -> task.accept(open));
         }
     }
 }

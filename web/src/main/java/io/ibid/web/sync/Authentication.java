@@ -46,14 +46,18 @@ final class Authentication implements Account.User {
         calls.register("auth.login", this::logInFor);
         calls.register("auth.handler", handlers::add);
         calls.register("auth.handled", handlers::onHandled);
-        // A page opens with the first event. A crash may have come before the former user's work was hidden.
-        calls.register("auth.status", call -> kept.whenDecided(() -> watchStatus(call)));
+        calls.register("auth.status", this::watchStatus);
+    }
+
+    void whenKeptLoginApplies(Runnable task) {
+        kept.whenDecided(task);
     }
 
     Account account() {
         return account;
     }
 
+    /** A watch with one event, because a page that closes waits for its requests, and a server may take long to respond. */
     private void logInFor(Call call) {
         account.logIn(call.text("provider"), call.text("token"), outcome -> {
             switch (outcome) {
@@ -72,7 +76,7 @@ final class Authentication implements Account.User {
     }
 
     private static void reply(Call call, @Nullable String clientInfo, @Nullable IbidException error) {
-        call.reply(Value.Struct.EMPTY
+        call.emit(Value.Struct.EMPTY
                 .with("clientInfo", clientInfo == null ? Value.NULL : Value.of(clientInfo))
                 .with("error", error == null ? Value.NULL : Calls.describe(error)));
     }

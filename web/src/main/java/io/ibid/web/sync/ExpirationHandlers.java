@@ -62,7 +62,7 @@ final class ExpirationHandlers {
 
     void ask(Duration left, Runnable done) {
         if (pages.isEmpty()) {
-            loop.execute(done);
+            done.run();
             return;
         }
         Call page = pages.stream()

@@ -78,6 +78,15 @@ public final class SyncCalls implements Links {
         }
     }
 
+    /** Runs the tasks in order, once the kept login is in effect. A crash may have come before the former user's work was hidden. */
+    public void whenReady(Runnable task) {
+        if (auth == null) {
+            task.run();
+        } else {
+            auth.whenKeptLoginApplies(task);
+        }
+    }
+
     public boolean isStarted() {
         return isStarted;
     }

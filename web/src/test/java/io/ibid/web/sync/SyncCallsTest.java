@@ -83,7 +83,7 @@ class SyncCallsTest {
         Sent late = beginLogin();
         call("a", "auth.logout", "{}");
         respond(acceptance("ann"));
-        assertThat(Json.write(late.reply())).contains("the login was discarded");
+        assertThat(Json.write(late.events().getFirst())).contains("the login was discarded");
         assertThat(started.events()).hasSize(1);
         start("a");
         engine.host.advance(60_000);
@@ -132,10 +132,10 @@ class SyncCallsTest {
                 + " ".repeat(LOGIN_RESPONSE_BYTES.intValue() - acceptance("ann").length());
         Sent accepted = beginLogin();
         respond(longest);
-        assertThat(Json.write(accepted.reply())).contains("\"error\":null");
+        assertThat(Json.write(accepted.events().getFirst())).contains("\"error\":null");
         Sent rejected = beginLogin();
         respond(longest + " ");
-        assertThat(Json.write(rejected.reply())).contains("is longer than");
+        assertThat(Json.write(rejected.events().getFirst())).contains("is longer than");
     }
 
     @Test

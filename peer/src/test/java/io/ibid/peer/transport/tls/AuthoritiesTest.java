@@ -2,9 +2,11 @@ package io.ibid.peer.transport.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.DataCipher;
 import java.nio.file.Files;
@@ -12,7 +14,9 @@ import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.interfaces.ECPublicKey;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -80,6 +84,32 @@ class AuthoritiesTest {
                 .doesNotContainAnyElementsOf(overlap.legacySecrets());
         assertThat(overlap.successor().discoverySecrets())
                 .isEqualTo(login(after).discoverySecrets());
+    }
+
+    @Test
+    void a_login_reads_alike_without_a_security_provider() throws Exception {
+        for (Authorities server : List.of(before, during, after)) {
+            PeerCredential issued = server.issue(newDevice(), Grant.UNRESTRICTED);
+            Value.Struct fields = issued.addTo(Value.Struct.builder()).build();
+            EncodedCredential encoded = EncodedCredential.read(fields);
+            assertThat(encoded.authorityKeys()).isEqualTo(issued.authorityKeys());
+            assertThat(encoded.addTo(Value.Struct.builder()).build()).isEqualTo(fields);
+        }
+    }
+
+    @Test
+    void a_damaged_certificate_fails_only_as_malformed() throws Exception {
+        PeerCredential issued = login(during);
+        Value.Struct fields = issued.addTo(Value.Struct.builder()).build();
+        List<Throwable> failures = new ArrayList<>();
+        for (int at = 0; at < issued.certificate().getEncoded().length; at++) {
+            byte[] der = issued.certificate().getEncoded();
+            der[at] ^= (byte) 0x84;
+            Value pem = Value.of(PemBlocks.write(PemBlocks.CERTIFICATE, der));
+            failures.add(catchThrowable(() ->
+                    EncodedCredential.read(fields.with("certificate", pem)).attestation()));
+        }
+        assertThat(failures).filteredOn(Objects::nonNull).isNotEmpty().hasOnlyElementsOfType(MalformedException.class);
     }
 
     @Test
