@@ -32,16 +32,21 @@ final class Catalog {
         List<ByteReader> ofA = a.read(path);
         List<ByteReader> ofB = b.read(path);
         sequence = Math.max(a.sequence(), b.sequence());
+        for (CatalogCopy copy : List.of(a, b)) {
+            if (!copy.isWhole()) {
+                copy.invalidate();
+            }
+        }
         // An interrupted creation has touched only the first copy.
-        if (sequence == 0 && (hasPages || b.file.length() > 0)) {
+        if (!a.isWhole() && !b.isWhole() && (hasPages || b.file.length() > 0)) {
             throw Failures.damaged(path, "the files " + a.name + " and " + b.name + " are both damaged or missing");
         }
-        return a.sequence() == sequence ? ofA : ofB;
+        return a.sequence() >= b.sequence() ? ofA : ofB;
     }
 
     /** Makes what was read durable in both copies, or creates them. */
     void repair() throws IOException {
-        if (sequence == 0) {
+        if (!a.isWhole() && !b.isWhole()) {
             write(new byte[0]);
             return;
         }

@@ -34,6 +34,8 @@ final class CatalogCopy {
     /** That of the last frame. It is 0 if the file is unreadable, or in doubt after a failed write. */
     private long sequence;
 
+    private boolean isTorn;
+
     CatalogCopy(HostFiles files, String name) {
         this.name = name;
         this.file = files.file(name);
@@ -41,6 +43,11 @@ final class CatalogCopy {
 
     long sequence() {
         return sequence;
+    }
+
+    /** Whether {@link #read} found a snapshot, and nothing but zeros behind the last intact frame. */
+    boolean isWhole() {
+        return sequence > 0 && !isTorn;
     }
 
     /** Returns the contents of the frames before the first that is not intact. */
@@ -58,6 +65,9 @@ final class CatalogCopy {
             sequence = number;
             end += frameBytes;
             contents.add(frame);
+        }
+        for (int i = end; i < capacity && !isTorn; i++) {
+            isTorn = bytes[i] != 0;
         }
         return contents;
     }

@@ -13,7 +13,6 @@ import java.util.TreeMap;
 
 /** The host's files in memory, with a quota, failures and power cuts. */
 public final class ModelFiles implements HostFiles {
-    static final List<String> NAMES = List.of(PAGES, CATALOG_A, CATALOG_B);
     private static final int SECTOR_BYTES = 512;
 
     interface Hook {

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { gunzipSync } from 'node:zlib';
+import { launch, runtimes, until } from './support/harness.mjs';
+import { close, hasNote, killDuringWrites, open, writeNote } from './support/storage.mjs';
+
+const status = () => ditto.storage.status();
+const FIXTURE = new URL('./fixtures/folder-1/', import.meta.url);
+
+/** Copies an encrypted folder that Node wrote in format 1. It has the note of `writeNote`. */
+async function installFixture(runtime, tab) {
+  for (const file of readdirSync(FIXTURE)) {
+    const name = file.replace('.gz', '');
+    const bytes = gunzipSync(readFileSync(new URL(file, FIXTURE)));
+    if (runtime.name === 'node') {
+      mkdirSync(join(runtime.directory, 'fixture'), { recursive: true });
+      writeFileSync(join(runtime.directory, 'fixture', name), bytes);
+    } else {
+      await tab.run(async (_, { name, base64 }) => {
+        let folder = await navigator.storage.getDirectory();
+        for (const part of ['ibid', 'fixture']) folder = await folder.getDirectoryHandle(part, { create: true });
+        const target = await (await folder.getFileHandle(name, { create: true })).createWritable();
+        await (await fetch(`data:;base64,${base64}`)).body.pipeTo(target);
+      }, { name, base64: bytes.toString('base64') });
+    }
+  }
+}
+
+for (const name of runtimes) {
+  test(`storage in ${name}`, async (t) => {
+    const runtime = await launch(t, name);
+    await t.test('a kill loses no resolved write', () => killDuringWrites(runtime, 1, { directory: 'killed', key: 1 }));
+    const tab = await runtime.tab();
+
+    await t.test('a folder of format 1 opens, but only with its id and its key', async () => {
+      await installFixture(runtime, tab);
+      const directory = 'fixture';
+      await assert.rejects(tab.run(open, { directory }), { code: 'encryption/key-required' });
+      await assert.rejects(tab.run(open, { directory, key: 2 }), { code: 'encryption/key-invalid' });
+      await assert.rejects(tab.run(open, { directory, key: 1, id: 'other' }), /holds the database "shop", not "other"/);
+      await tab.run(open, { directory, key: 1 });
+      assert.ok(await tab.run(hasNote));
+      const { kind, usedBytes, storeBytes, attachmentBytes } = await tab.run(status);
+      assert.equal(kind, name === 'node' ? 'files' : 'opfs');
+      assert.ok(storeBytes > 0 && attachmentBytes > 90_000 && usedBytes > storeBytes + attachmentBytes);
+      await tab.run(close);
+    });
+
+    if (name === 'node') await testFolders(t, runtime, tab);
+    if (name === 'chromium') await testSiteData(t, runtime, tab);
+  });
+}
+
+async function testFolders(t, runtime, tab) {
+  const path = (...parts) => join(runtime.directory, ...parts);
+
+  await t.test('an encrypted folder has no plaintext', () => {
+    const files = readdirSync(path('killed')).map((name) => path('killed', name));
+    for (const file of files.filter((file) => statSync(file).isFile())) {
+      assert.doesNotMatch(readFileSync(file, 'latin1'), /secret|filler|\.{20}/, file);
+    }
+  });
+
+  await t.test('a second process stays out', () =>
+    assert.rejects(tab.run(open, { directory: 'killed', key: 1 }), { code: 'store/persistence-directory-locked' }),
+  );
+
+  await t.test('a folder of the JVM is rejected untouched', async () => {
+    mkdirSync(path('jvm'));
+    writeFileSync(path('jvm/ibid_format'), 'ibid directory 2, sorted-files\nshop\n');
+    await assert.rejects(tab.run(open, { directory: 'jvm' }), { code: 'store/format', message: /sorted-files/ });
+    assert.deepEqual(readdirSync(path('jvm')), ['ibid_format']);
+  });
+
+  await t.test('a copy continues as another store', async () => {
+    await tab.run(open);
+    await tab.run(writeNote);
+    await tab.run(close);
+    cpSync(path('data'), path('copy'), { recursive: true, preserveTimestamps: true });
+    await assert.rejects(tab.run(open, { key: 1 }), { code: 'encryption/key-unexpected' });
+    tab.log.length = 0;
+    await tab.run(open, { directory: 'copy' });
+    assert.ok(await tab.run(hasNote));
+    await until(() => tab.log.some((line) => line.includes('restored or copied')));
+  });
+
+  await t.test('no write resolves in a deleted folder', async () => {
+    rmSync(path('copy'), { recursive: true });
+    await assert.rejects(tab.run(() => rows("UPDATE notes SET text = 'lost'")), /was deleted/);
+  });
+}
+
+async function testSiteData(t, runtime, tab) {
+  const { origin } = runtime;
+  const devTools = await tab.page.createCDPSession();
+
+  await t.test("persist reports the browser's decision", async () => {
+    await tab.run(open);
+    assert.equal(await tab.run(() => ditto.storage.persist()), false);
+    await devTools.send('Browser.grantPermissions', { origin, permissions: ['durableStorage'] });
+    assert.equal(await tab.run(() => ditto.storage.persist()), true);
+    assert.equal((await tab.run(status)).isPersistent, true);
+  });
+
+  await t.test("no write resolves after the site's data is cleared, and a reload starts afresh", async () => {
+    await tab.run(writeNote);
+    await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+    await assert.rejects(tab.run(() => rows("UPDATE notes SET text = 'lost'")), /was deleted/);
+    await tab.reload();
+    await tab.run(open);
+    await tab.run(writeNote);
+  });
+
+  await t.test('a page without OPFS is told that it runs in memory', async () => {
+    const insecure = await runtime.tab(`http://insecure.test:${new URL(origin).port}/`);
+    await insecure.run(open);
+    await insecure.run(writeNote);
+    assert.ok(await insecure.run(hasNote));
+    assert.equal((await insecure.run(status)).kind, 'memory');
+    assert.equal(await insecure.run(() => ditto.storage.persist()), false);
+    await until(() => insecure.log.some((line) => line.includes('is in memory')));
+  });
+}
