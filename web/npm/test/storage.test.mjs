@@ -104,13 +104,15 @@ async function testSiteData(t, runtime, tab) {
     assert.equal((await tab.run(status)).isPersistent, true);
   });
 
-  await t.test("no write resolves after the site's data is cleared, and a reload starts afresh", async () => {
+  await t.test("after the site's data is cleared, the database starts empty and is durable again", async () => {
     await tab.run(writeNote);
     await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
-    await assert.rejects(tab.run(() => rows("UPDATE notes SET text = 'lost'")), /was deleted/);
+    await until(() => tab.log.some((line) => line.includes('data was cleared')));
+    // The first restart may come before the browser has finished, and then another follows.
+    await until(() => tab.run(writeNote).then(() => true, () => false));
     await tab.reload();
     await tab.run(open);
-    await tab.run(writeNote);
+    assert.ok(await tab.run(hasNote));
   });
 
   await t.test('a page without OPFS is told that it runs in memory', async () => {

@@ -1,5 +1,6 @@
 import { DittoError, messageOf } from '../errors.ts';
 import { browserCrypto } from './crypto-browser.ts';
+import { watchDeletion } from './deletion-watch.ts';
 import { closeAll, type Disk, FILE_NAMES, type Handle, HostFiles, isNoSpace } from './files.ts';
 import { MemoryFile } from './memory-file.ts';
 
@@ -7,11 +8,18 @@ import { MemoryFile } from './memory-file.ts';
 const RETRY_MS = 10;
 const RETRIES = 3_000;
 
+const CLEARED = "the site's data was cleared, so the database starts empty, as a new device";
+
 type OpfsFile = FileSystemFileHandle & { createSyncAccessHandle(): Promise<Handle> };
 
 /** Opens a database's files in the OPFS folder `ibid/DIRECTORY`, or in memory if the browser offers no OPFS. */
 export async function openDisk(directory: string): Promise<Disk> {
   const handles: Handle[] = [];
+  const closed = new AbortController();
+  const close = async () => {
+    closed.abort();
+    closeAll(handles);
+  };
   try {
     const root = await opfsRoot();
     if (root) {
@@ -20,13 +28,15 @@ export async function openDisk(directory: string): Promise<Disk> {
       for (const name of FILE_NAMES) {
         handles.push(await acquire((await folder.getFileHandle(name, { create: true })) as OpfsFile));
       }
+      // An uncaught error ends this worker, and its successor creates a new database.
+      watchDeletion(folder, FILE_NAMES[0], closed.signal, () => reportError(new Error(CLEARED)));
     } else {
       handles.push(...FILE_NAMES.map(() => new MemoryFile()));
     }
     const files = new HostFiles(root ? 'opfs' : 'memory', directory, handles);
-    return { files, crypto: browserCrypto, close: async () => closeAll(handles) };
+    return { files, crypto: browserCrypto, close };
   } catch (error) {
-    closeAll(handles);
+    await close();
     throw openingError(directory, error);
   }
 }

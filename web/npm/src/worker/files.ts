@@ -2,7 +2,7 @@ import { messageOf } from '../errors.ts';
 import type { HostCrypto } from './crypto.ts';
 
 /** Java's `Volume` keeps a whole database in these files. */
-export const FILE_NAMES = ['ibid_pages', 'ibid_catalog-a', 'ibid_catalog-b'];
+export const FILE_NAMES = ['ibid_pages', 'ibid_catalog-a', 'ibid_catalog-b'] as const;
 
 /** The parts of the host that store a database. */
 export interface Disk {
@@ -32,9 +32,12 @@ export interface Residence {
 const UNKNOWN_RESIDENCE: Residence = { isAt: () => true, mark: () => '', settle() {} };
 const FAILED = -1;
 
+/** The standard's name, Firefox's, and the codes of Node. */
+const NO_SPACE = ['QuotaExceededError', 'NS_ERROR_FILE_NO_DEVICE_SPACE', 'ENOSPC', 'EDQUOT', 'EFBIG'];
+
 export function isNoSpace(error: unknown): boolean {
-  const { name, code } = error as { name?: string; code?: unknown };
-  return name === 'QuotaExceededError' || code === 'ENOSPC' || code === 'EDQUOT' || code === 'EFBIG';
+  const { name, code } = error as { name: string; code: string };
+  return NO_SPACE.includes(name) || NO_SPACE.includes(code);
 }
 
 /** The part `files` of the host, as Java's `JsFiles` calls it. A method that fails returns -1 or null, and sets `error`. */
@@ -53,7 +56,7 @@ export class HostFiles {
     this.#residence = residence;
   }
 
-  indexOf(name: string): number {
+  indexOf(name: (typeof FILE_NAMES)[number]): number {
     return FILE_NAMES.indexOf(name);
   }
 
@@ -116,7 +119,7 @@ export class HostFiles {
     try {
       return operation();
     } catch (error) {
-      this.error = (isNoSpace(error) ? 'the disk is full: ' : '') + messageOf(error);
+      this.error = (isNoSpace(error) ? 'the disk is full: ' : '') + (messageOf(error) || String(error));
       return null;
     }
   }

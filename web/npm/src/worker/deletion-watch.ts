@@ -1,0 +1,21 @@
+const CHECK_INTERVAL_MS = 1_000;
+
+/**
+ * Calls `onDeleted` when the site's data is cleared, until `signal` aborts. Chromium goes on accepting writes to the deleted files, and OPFS has no
+ * event for that. But it closes the connections of IndexedDB, so an empty database there gives the alarm. Polling covers the other cases.
+ */
+export function watchDeletion(folder: FileSystemDirectoryHandle, file: string, signal: AbortSignal, onDeleted: () => void): void {
+  const report = () => signal.aborted || onDeleted();
+  const check = () => folder.getFileHandle(file).catch((error) => error.name === 'NotFoundError' && report());
+  const timer = setInterval(check, CHECK_INTERVAL_MS);
+  signal.addEventListener('abort', () => clearInterval(timer));
+
+  const opening = globalThis.indexedDB?.open('ibid-deletion-watch');
+  opening?.addEventListener('error', (event) => event.preventDefault());
+  opening?.addEventListener('success', () => {
+    const close = () => opening.result.close();
+    opening.result.onclose = report;
+    opening.result.onversionchange = close;
+    signal.addEventListener('abort', close);
+  });
+}

@@ -1,0 +1,76 @@
+import assert from 'node:assert/strict';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { launch, project, runtimes, temporaryFolder } from '../support/harness.mjs';
+import { hasNote, killDuringWrites, open, recoverFromFullDisk, writeNote } from '../support/storage.mjs';
+
+const UNSHARE = ['--map-root-user', '--mount', '--net'];
+const needs = (name) => ({ skip: !runtimes.includes(name) });
+const needsNamespaces = { skip: spawnSync('unshare', [...UNSHARE, 'true']).status !== 0 };
+
+for (const name of ['node', 'chromium']) {
+  test(`50 kills of ${name} lose no resolved write`, needs(name), async (t) => {
+    t.diagnostic(`${await killDuringWrites(await launch(t, name), 50)} writes have resolved`);
+  });
+}
+
+test('a full quota heals in chromium', needs('chromium'), async (t) => {
+  const runtime = await launch(t, 'chromium');
+  const tab = await runtime.tab();
+  const devTools = await tab.page.createCDPSession();
+  const setQuota = (quotaSize) => devTools.send('Storage.overrideQuotaForOrigin', { origin: runtime.origin, quotaSize });
+  await setQuota(20e6);
+  await recoverFromFullDisk(tab, {}, { exhaust: () => setQuota(1), enlarge: () => setQuota(100e6) });
+});
+
+test('a full quota heals in firefox', needs('firefox'), async (t) => {
+  const prefs = {
+    'dom.quotaManager.temporaryStorage.fixedLimit': 80_000,
+    'permissions.default.persistent-storage': 1,
+    'dom.storageManager.prompt.testing': true,
+    'dom.storageManager.prompt.testing.allow': true,
+  };
+  const tab = await (await launch(t, 'firefox', { prefs })).tab();
+  // A site has a fifth of the limit, unless it is persistent.
+  const enlarge = async () => assert.ok(await tab.run(() => ditto.storage.persist()));
+  await recoverFromFullDisk(tab, {}, { exhaust() {}, enlarge });
+});
+
+test('a full disk heals in node', needsNamespaces, async (t) => {
+  const mountPoint = temporaryFolder();
+  const script = 'mount -t tmpfs -o size=24m small "$0" && echo ready && exec cat; echo failed';
+  const holder = spawn('unshare', [...UNSHARE, 'sh', '-c', script, mountPoint]);
+  t.after(() => holder.kill());
+  assert.match(String(await once(holder.stdout, 'data')), /ready/);
+  const root = `/proc/${holder.pid}/root${mountPoint}`;
+  const occupy = (megabytes) => writeFileSync(join(root, 'filler'), new Uint8Array(megabytes << 20));
+  occupy(8);
+  await recoverFromFullDisk(await (await launch(t, 'node')).tab(), { directory: join(root, 'data') }, {
+    exhaust: () => assert.throws(() => occupy(24), { code: 'ENOSPC' }),
+    enlarge: () => rmSync(join(root, 'filler')),
+  });
+});
+
+test('the lock keeps another container out, until its owner is killed', needsNamespaces, async (t) => {
+  const runtime = await launch(t, 'node');
+  const options = { directory: join(runtime.directory, 'a long name '.repeat(15)) };
+  const script = `await (${open})(await import('@ibid/sdk'), ${JSON.stringify(options)}); await ditto.close()`;
+  const openInContainer = () =>
+    spawnSync('unshare', [...UNSHARE, process.execPath, '-e', script], { cwd: project(), encoding: 'utf8' });
+  await (await runtime.tab()).run(open, options);
+  assert.match(openInContainer().stderr, /persistence-directory-locked/);
+  await runtime.kill();
+  const { status, stderr } = openInContainer();
+  assert.equal(status, 0, stderr);
+});
+
+test('a private window of firefox runs in memory', needs('firefox'), async (t) => {
+  const tab = await (await launch(t, 'firefox', { prefs: { 'browser.privatebrowsing.autostart': true } })).tab();
+  await tab.run(open);
+  await tab.run(writeNote);
+  assert.ok(await tab.run(hasNote));
+  assert.equal((await tab.run(() => ditto.storage.status())).kind, 'memory');
+});
