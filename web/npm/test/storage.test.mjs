@@ -109,7 +109,8 @@ async function testSiteData(t, runtime, tab) {
     await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
     await until(() => tab.log.some((line) => line.includes('data was cleared')));
     // The first restart may come before the browser has finished, and then another follows.
-    await until(() => tab.run(writeNote).then(() => true, () => false));
+    await tab.run(() => until(async () => (await navigator.storage.getDirectory()).getDirectoryHandle('ibid').catch(() => false)));
+    await tab.run(writeNote);
     await tab.reload();
     await tab.run(open);
     assert.ok(await tab.run(hasNote));

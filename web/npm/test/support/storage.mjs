@@ -86,7 +86,7 @@ async function fill() {
 
 /** The tab's disk must be small. `exhaust` takes all of its free space away, and `enlarge` gives it more than it had. */
 export async function recoverFromFullDisk(tab, options, { exhaust, enlarge }) {
-  const insert = () => until(() => rows("INSERT INTO notes DOCUMENTS ({'text': 'again'})").catch(() => false));
+  const insert = () => rows("INSERT INTO notes DOCUMENTS ({'text': 'again'})");
   await tab.run(open, options);
   const { resolved, code, message } = await tab.run(fill);
   assert.equal(code, 'store/backend');

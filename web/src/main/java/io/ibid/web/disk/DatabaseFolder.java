@@ -89,11 +89,11 @@ public final class DatabaseFolder implements AutoCloseable {
         VolumeFolder scratchFolder = new VolumeFolder(volume, "scratch/");
         scratchFolder.clear();
         scratch = new ScratchStorage(() -> SortedStorage.scratch(scratchFolder, options.get()), scratchFolder::clear);
-        Storage sorted = SortedStorage.open(new VolumeFolder(volume, STORE), options.get());
+        SortedStorage sorted = SortedStorage.open(new VolumeFolder(volume, STORE), options.get());
         memory = budget.openAccounts();
         durable = Store.cached(sorted, memory);
         blobFiles = new VolumeBlobs(space, timers);
-        space.start(sorted::sizeBytes);
+        space.start(sorted);
         if (files.kind().equals("memory")) {
             LOG.warn(
                     "This page has no access to OPFS, so the database {} is in memory. What has not synced is lost with the tab",

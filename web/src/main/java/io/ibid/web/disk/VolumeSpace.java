@@ -5,7 +5,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
-import java.util.function.LongSupplier;
+import io.ibid.core.storage.sorted.SortedStorage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -16,7 +16,7 @@ import org.slf4j.Logger;
 final class VolumeSpace implements DiskReserve.Disk {
     private static final Logger LOG = Logs.of(VolumeSpace.class);
 
-    /** The reserve is the minimum plus the size of the store, up to the maximum. */
+    /** Between these bounds the reserve is twice the store: removing tiny documents writes as much as they take, and so does the merge after it. */
     private static final long RESERVE_BYTES_MIN = 1 << 20;
 
     private static final long RESERVE_BYTES_MAX = 32 << 20;
@@ -25,32 +25,47 @@ final class VolumeSpace implements DiskReserve.Disk {
 
     final Volume volume;
     private final Timers timers;
-    private LongSupplier storeBytes = () -> 0;
     private Timers.@Nullable Timer timer;
-    private boolean isRunning;
+    private long reserveBytes = RESERVE_BYTES_MIN;
+    private long syncsAtReclaim = -1;
+
+    /** Null before {@link #start} and after {@link #stop}. */
+    private @Nullable SortedStorage store;
 
     VolumeSpace(HostFiles files, Timers timers) throws IOException {
         this.timers = timers;
         this.volume = new Volume(files, this::scheduleVacuum);
     }
 
-    void start(LongSupplier storeBytes) {
-        this.storeBytes = storeBytes;
-        isRunning = true;
+    void start(SortedStorage store) {
+        this.store = store;
         scheduleVacuum();
     }
 
     private long reserveBytes() {
-        return Math.min(RESERVE_BYTES_MIN + storeBytes.getAsLong(), RESERVE_BYTES_MAX);
+        if (store != null) {
+            reserveBytes = Math.min(RESERVE_BYTES_MIN + 2 * store.sizeBytes(), RESERVE_BYTES_MAX);
+        }
+        return reserveBytes;
     }
 
     @Override
     public boolean fits(long bytes) {
         try {
-            return volume.reserve(bytes + reserveBytes());
+            return volume.reserve(bytes + reserveBytes()) || (reclaim() && volume.reserve(bytes + reserveBytes()));
         } catch (IOException e) {
             throw Failures.of("allocate space", volume.path, e);
         }
+    }
+
+    /** Lets the first write after an eviction succeed. Returns false if nothing was committed since the last call. */
+    private boolean reclaim() {
+        if (store == null || store.syncs() == syncsAtReclaim) {
+            return false;
+        }
+        store.reclaimSpace();
+        syncsAtReclaim = store.syncs();
+        return true;
     }
 
     private void scheduleVacuum() {
@@ -58,7 +73,7 @@ final class VolumeSpace implements DiskReserve.Disk {
     }
 
     private void schedule(long delayMs) {
-        if (isRunning && timer == null) {
+        if (store != null && timer == null) {
             timer = timers.after(delayMs, () -> {
                 timer = null;
                 if (vacuum()) {
@@ -90,9 +105,8 @@ final class VolumeSpace implements DiskReserve.Disk {
 
     /** Must precede the closing of the store. */
     void stop() {
-        long lastBytes = storeBytes.getAsLong();
-        storeBytes = () -> lastBytes;
-        isRunning = false;
+        reserveBytes = reserveBytes();
+        store = null;
         if (timer != null) {
             timer.cancel();
         }

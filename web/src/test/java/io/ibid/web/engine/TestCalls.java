@@ -74,6 +74,12 @@ public final class TestCalls {
             return id;
         }
 
+        /** Waits for the end of the call. */
+        public boolean fails() {
+            host.await(this::hasEnded);
+            return error != null;
+        }
+
         public boolean hasEnded() {
             return reply != null || error != null;
         }

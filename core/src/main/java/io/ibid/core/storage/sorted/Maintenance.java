@@ -13,6 +13,9 @@ final class Maintenance {
     /** The pause after an erasure for each of its merge steps, so that frequent requests take about a tenth of a thread. */
     private static final int ERASE_PAUSE_MS_PER_STEP = 50;
 
+    private static final int URGENT_DEAD_PERCENT = 3;
+    private static final int URGENT_STEPS = 64;
+
     private final SortedStorage storage;
     private final Head head;
     private final Catalog catalog;
@@ -218,6 +221,30 @@ final class Maintenance {
                 storage.checkpoint();
                 merges.requestFull();
             }
+        } finally {
+            view.version().release();
+        }
+    }
+
+    /** See {@link SortedStorage#reclaimSpace}. */
+    void reclaimNow() {
+        attemptAlone(() -> {
+            storage.checkpoint();
+            if (!merges.isFullPending() && hasDeadData()) {
+                merges.requestFull();
+            }
+            for (int steps = 0; steps < URGENT_STEPS && merges.isFullPending(); steps++) {
+                step();
+                storage.deleteDiscarded();
+            }
+            scheduleMerge();
+        });
+    }
+
+    private boolean hasDeadData() {
+        View view = head.retain();
+        try {
+            return 100 * DeadData.estimateBytes(view) > URGENT_DEAD_PERCENT * view.version().bytes;
         } finally {
             view.version().release();
         }

@@ -319,6 +319,18 @@ public final class SortedStorage implements Storage {
         maintenance.erase();
     }
 
+    /**
+     * For a full disk: frees the journal, and dead data even if there is little. The caller performs the first steps of the merge, and the
+     * background the others. A failure is reported as a warning.
+     */
+    public void reclaimSpace() {
+        maintenance.reclaimNow();
+    }
+
+    void deleteDiscarded() {
+        tables.deleteDiscarded();
+    }
+
     @Override
     public long sizeBytes() {
         head.checkOpen();
