@@ -96,6 +96,24 @@ async function testSiteData(t, runtime, tab) {
   const { origin } = runtime;
   const devTools = await tab.page.createCDPSession();
 
+  await t.test('a quota that attachments have filled heals by EVICT', async () => {
+    await tab.run(open, { directory: 'photos' });
+    await tab.run(writeNote);
+    await devTools.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 1 });
+    await assert.rejects(tab.run(async () => {
+      for (let seed = 2; ; seed++) {
+        await rows('INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS (:note)', { note: { photo: await attach(seed) } });
+      }
+    }), /the disk is full/);
+    await tab.reload(); // an Attachment object keeps its content
+    await tab.run(open, { directory: 'photos' });
+    await tab.run(() => rows('EVICT FROM notes WHERE true'));
+    await until(async () => (await tab.run(status)).attachmentBytes === 0);
+    await tab.run(writeNote);
+    await tab.run(close);
+    await devTools.send('Storage.overrideQuotaForOrigin', { origin });
+  });
+
   await t.test("persist reports the browser's decision", async () => {
     await tab.run(open);
     assert.equal(await tab.run(() => ditto.storage.persist()), false);

@@ -11,7 +11,7 @@ export async function open(sdk, { directory = 'data', id = 'shop', key } = {}) {
   await config.encryptionKey?.destroy();
   globalThis.rows = async (query, args) => (await ditto.store.execute(query, args)).items.map((item) => item.value);
   globalThis.count = async () => (await rows('SELECT COUNT(*) AS n FROM notes'))[0].n;
-  const photo = (seed) => `secret photo ${seed} `.repeat(6_000);
+  const photo = (seed) => `secret photo ${seed} `.repeat(seed % 8 === 4 ? 100 : 20_000); // a small one lies in the store
   globalThis.attach = (seed) => ditto.store.newAttachment(new TextEncoder().encode(photo(seed)));
   globalThis.isIntact = async (token, seed) =>
     new TextDecoder().decode(await (await ditto.store.fetchAttachment(token)).data()) === photo(seed);
@@ -43,7 +43,7 @@ function writeForever(_, first) {
 
 /** Returns how many writes are there. */
 async function verifyWrites(_, photosFrom) {
-  const notes = await rows("SELECT * FROM COLLECTION notes (photo ATTACHMENT) WHERE _id != 'last' ORDER BY _id");
+  const notes = await rows("SELECT * FROM COLLECTION notes (photo ATTACHMENT) WHERE filler IS MISSING ORDER BY _id");
   const [last] = await rows("SELECT id FROM notes WHERE _id = 'last'");
   if (last?.id !== notes.at(-1)?._id) throw new Error('a statement has taken effect in part');
   for (const [id, note] of notes.entries()) {

@@ -69,6 +69,19 @@ class DeleteStoreAcceptanceTest extends OneInstance {
     }
 
     @Test
+    void a_folder_of_node_is_neither_opened_nor_deleted() throws IOException {
+        ditto.close();
+        DittoFactory.deleteStore("shop", folder);
+        Files.createDirectories(folder);
+        Path marker = Files.writeString(folder.resolve("ibid_format"), "ibid directory 3, for Node\n");
+
+        assertThatThrownBy(() -> peers.open("a")).hasMessageContaining("for Node");
+        assertThatThrownBy(() -> DittoFactory.deleteStore("shop", folder)).hasMessageContaining("for Node");
+        assertThat(marker).hasContent("ibid directory 3, for Node");
+        assertThat(folder.resolve("ditto_store")).doesNotExist();
+    }
+
+    @Test
     void the_next_open_completes_an_interrupted_deletion() throws IOException {
         ditto.close();
         Files.writeString(folder.resolve("ibid_format"), "ibid directory, partly deleted\n");

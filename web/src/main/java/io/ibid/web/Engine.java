@@ -67,7 +67,7 @@ public final class Engine {
                 folder.scratch(),
                 folder.memory());
         this.database = new Database(env, DatabaseConfigs.of(folder.identity(), parameters, false, false));
-        folder.watch(database.writer().reserve());
+        folder.watch(database);
         folder.register(calls);
         this.store = new StoreCalls(database, loop);
         store.register(calls);

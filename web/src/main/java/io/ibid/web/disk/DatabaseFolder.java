@@ -2,7 +2,8 @@ package io.ibid.web.disk;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ibid.core.database.DiskReserve;
+import io.ibid.core.attachment.Erasure;
+import io.ibid.core.database.Database;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
@@ -138,9 +139,21 @@ public final class DatabaseFolder implements AutoCloseable {
         return new EncryptionKey(crypto, encryptionKey).unwrap(wrapped == null ? new byte[0] : wrapped, subject);
     }
 
-    /** Lets the database reject writes that would take the space that removals need. */
-    public void watch(DiskReserve reserve) {
-        reserve.watch(space);
+    /** Lets the database reject writes that would take the space that removals need. A full disk also ends the grace of evicted attachments. */
+    public void watch(Database database) {
+        database.writer().reserve().watch(space);
+        space.onFull(() -> database.attachments().unreferenced().eraseAll(outcome -> {
+            if (outcome instanceof Erasure.Failed failed) {
+                LOG.warn(
+                        "Deleting unused attachments to free space failed: {}",
+                        failed.cause().getMessage());
+            }
+        }));
+        database.listen(commit -> {
+            if (commit.evicts()) {
+                space.onEviction();
+            }
+        });
     }
 
     public Storage durable() {

@@ -5,13 +5,9 @@ import io.ibid.core.env.Signatures;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
-import java.util.Base64;
 
 /** The P-256 key pair that names this device. The public point is stored too, because deriving it would delay each opening. */
 public final class DeviceKey implements Signatures {
-    /** What precedes an uncompressed point of P-256 in X.509's SubjectPublicKeyInfo. */
-    private static final String KEY_INFO_PREFIX = "MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgA=";
-
     private final HostCrypto crypto;
     private final byte[] privateKey;
     private final byte[] point;
@@ -40,14 +36,6 @@ public final class DeviceKey implements Signatures {
 
     public String peerKey() {
         return PeerKey.of(compressedPoint()).toString();
-    }
-
-    /** The public key in X.509's form. */
-    public byte[] publicKeyInfo() {
-        return new ByteWriter()
-                .bytes(Base64.getDecoder().decode(KEY_INFO_PREFIX))
-                .bytes(point)
-                .toByteArray();
     }
 
     public byte[] signInDer(byte[] message) {

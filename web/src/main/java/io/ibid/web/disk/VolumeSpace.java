@@ -3,9 +3,9 @@ package io.ibid.web.disk;
 import io.ibid.core.database.DiskReserve;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
+import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
-import io.ibid.core.storage.sorted.SortedStorage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -28,6 +28,8 @@ final class VolumeSpace implements DiskReserve.Disk {
     private Timers.@Nullable Timer timer;
     private long reserveBytes = RESERVE_BYTES_MIN;
     private long syncsAtReclaim = -1;
+    private boolean isRetryScheduled;
+    private Runnable deleteAttachments = () -> {};
 
     /** Null before {@link #start} and after {@link #stop}. */
     private @Nullable SortedStorage store;
@@ -40,6 +42,32 @@ final class VolumeSpace implements DiskReserve.Disk {
     void start(SortedStorage store) {
         this.store = store;
         scheduleVacuum();
+    }
+
+    void onFull(Runnable deleteAttachments) {
+        this.deleteAttachments = deleteAttachments;
+    }
+
+    /** On a nearly full disk, frees the evicted attachments before the next write needs their space. */
+    void onEviction() {
+        try {
+            if (!volume.reserve(reserveBytes() + Pages.offset(Pages.GROWTH_PAGES))) {
+                deleteAttachments.run();
+            }
+        } catch (IOException e) {
+            LOG.warn("Allocating space in {} failed: {}", volume.path, e.getMessage());
+        }
+    }
+
+    /** A page releases an attachment without a commit. */
+    private void deleteAttachmentsLater() {
+        if (!isRetryScheduled) {
+            isRetryScheduled = true;
+            timers.after(DiskThreshold.RECLAIM_DELAY_MS.value(), () -> {
+                isRetryScheduled = false;
+                deleteAttachments.run();
+            });
+        }
     }
 
     private long reserveBytes() {
@@ -61,8 +89,10 @@ final class VolumeSpace implements DiskReserve.Disk {
     /** Lets the first write after an eviction succeed. Returns false if nothing was committed since the last call. */
     private boolean reclaim() {
         if (store == null || store.syncs() == syncsAtReclaim) {
+            deleteAttachmentsLater();
             return false;
         }
+        deleteAttachments.run();
         store.reclaimSpace();
         syncsAtReclaim = store.syncs();
         return true;

@@ -1,5 +1,10 @@
 package io.ibid.web.disk;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
@@ -10,23 +15,18 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.web.engine.TestLoop;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static java.nio.charset.StandardCharsets.UTF_8;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.ibid.web.engine.TestLoop;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 @Tag("slow")
 class DatabaseFolderTest {
@@ -78,8 +78,10 @@ class DatabaseFolderTest {
     }
 
     private static void assertFails(ErrorCode code, String text, ThrowingCallable call) {
-        assertThatThrownBy(call).hasMessageContaining(text)
-                .isInstanceOfSatisfying(IbidException.class, e -> assertThat(e.code()).isEqualTo(code));
+        assertThatThrownBy(call)
+                .hasMessageContaining(text)
+                .isInstanceOfSatisfying(
+                        IbidException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
     @Test
@@ -201,11 +203,17 @@ class DatabaseFolderTest {
         attach(folder, "secret", "secret".repeat(25_000));
         folder.logins().write(bytes("secret"));
         assertThat(files.contains("secret")).isFalse();
-        assertThat(files.contains(new String(folder.identity().devicePublicKey(), 1, 32, ISO_8859_1))).isFalse();
+        assertThat(files.contains(new String(folder.identity().devicePublicKey(), 1, 32, ISO_8859_1)))
+                .isFalse();
 
         DatabaseFolder next = afterPowerCut(KEY);
         assertThat(next.logins().read()).isEqualTo(bytes("secret"));
-        assertThat(next.deviceKey().isSigned(PeerKey.of(folder.identity().devicePublicKey()), KEY, next.deviceKey().sign(KEY))).isTrue();
+        assertThat(next.deviceKey()
+                        .isSigned(
+                                PeerKey.of(folder.identity().devicePublicKey()),
+                                KEY,
+                                next.deviceKey().sign(KEY)))
+                .isTrue();
         assertFails(ErrorCode.ENCRYPTION_KEY_REQUIRED, "encryptionKey", () -> afterPowerCut(null));
         assertFails(ErrorCode.ENCRYPTION_KEY_INVALID, "another key", () -> afterPowerCut(new byte[32]));
 
@@ -224,7 +232,8 @@ class DatabaseFolderTest {
                 ModelFiles damaged = files.afterPowerCut(random);
                 damaged.file(name).cached[offset] ^= 1;
                 assertThat(get(open(damaged, null, host).durable(), "k")).isEqualTo("value");
-                damaged.file(name.equals(HostFiles.CATALOG_A) ? HostFiles.CATALOG_B : HostFiles.CATALOG_A).set(new byte[0]);
+                damaged.file(name.equals(HostFiles.CATALOG_A) ? HostFiles.CATALOG_B : HostFiles.CATALOG_A)
+                        .set(new byte[0]);
                 assertThat(get(open(damaged, null, host).durable(), "k")).isEqualTo("value");
             }
         }
@@ -260,7 +269,9 @@ class DatabaseFolderTest {
         open(files, null, host).close();
         byte[] catalog = files.file(HostFiles.CATALOG_A).cached;
         catalog[16] = 2;
-        new ByteWriter().fixed32(CatalogCopy.checksum(catalog, 8, new ByteReader(catalog).fixed32())).copyTo(catalog, 4);
+        new ByteWriter()
+                .fixed32(CatalogCopy.checksum(catalog, 8, new ByteReader(catalog).fixed32()))
+                .copyTo(catalog, 4);
         assertFails(ErrorCode.STORE_FORMAT, "format 2", () -> open(files, null, host));
     }
 }

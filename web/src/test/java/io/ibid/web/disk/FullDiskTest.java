@@ -1,15 +1,15 @@
 package io.ibid.web.disk;
 
-import io.ibid.core.value.Value;
-import java.util.Random;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.Value;
 import io.ibid.web.TestEngine;
 import io.ibid.web.engine.TestCalls;
 import java.util.Collections;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -22,12 +22,22 @@ class FullDiskTest {
 
     private TestCalls.Sent execute(TestEngine engine, String query, Value.Struct arguments) {
         Value sequence = Value.of(++requests);
-        return engine.page.send("store.execute", Value.Struct.EMPTY.with("query", Value.of(query)).with("sequence", sequence).with("settled", sequence).with("args", new Value.Binary(Cbor.encode(arguments))));
+        return engine.page.send(
+                "store.execute",
+                Value.Struct.EMPTY
+                        .with("query", Value.of(query))
+                        .with("sequence", sequence)
+                        .with("settled", sequence)
+                        .with("args", new Value.Binary(Cbor.encode(arguments))));
     }
 
     private TestCalls.Sent insert(TestEngine engine, int count, int bytes) {
-        Value note = Value.Struct.EMPTY.with("text", Value.of("x".repeat(bytes))).with("kind", Value.of(1));
-        return execute(engine, "INSERT INTO notes DOCUMENTS (:notes)", Value.Struct.EMPTY.with("notes", new Value.Array(Collections.nCopies(count, note))));
+        Value note =
+                Value.Struct.EMPTY.with("text", Value.of("x".repeat(bytes))).with("kind", Value.of(1));
+        return execute(
+                engine,
+                "INSERT INTO notes DOCUMENTS (:notes)",
+                Value.Struct.EMPTY.with("notes", new Value.Array(Collections.nCopies(count, note))));
     }
 
     private int fill(TestEngine engine, int count, int bytes) {
@@ -52,14 +62,16 @@ class FullDiskTest {
         ModelFiles files = new ModelFiles();
         files.quotaBytes = megabytes << 20;
         TestEngine first = new TestEngine(OPTIONS, files);
-        execute(first, "CREATE INDEX by_kind ON notes (kind)", Value.Struct.EMPTY).reply();
+        execute(first, "CREATE INDEX by_kind ON notes (kind)", Value.Struct.EMPTY)
+                .reply();
         int statements = fill(first, count, bytes);
 
         ModelFiles left = files.afterPowerCut(new Random(1));
         left.quotaBytes = 0;
         try (TestEngine second = new TestEngine(OPTIONS, left)) {
             fill(second, count, bytes);
-            execute(second, removal + " FROM notes WHERE true", Value.Struct.EMPTY).reply();
+            execute(second, removal + " FROM notes WHERE true", Value.Struct.EMPTY)
+                    .reply();
             left.quotaBytes = files.quotaBytes;
             assertThat(fill(second, count, bytes)).isGreaterThan(statements / 8);
         }

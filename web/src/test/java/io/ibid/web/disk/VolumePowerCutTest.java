@@ -1,5 +1,8 @@
 package io.ibid.web.disk;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.ByteWriter;
 import java.io.IOException;
@@ -13,8 +16,6 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Runs random operations with I/O errors and a changing quota, and cuts the power within each write, resize and flush, also of a recovery. */
 @Tag("slow")
@@ -30,7 +31,8 @@ class VolumePowerCutTest {
 
     @Test
     void theTestNoticesMissingFlushes() {
-        for (List<String> unflushed : List.of(List.of(HostFiles.PAGES), List.of(HostFiles.CATALOG_A, HostFiles.CATALOG_B))) {
+        for (List<String> unflushed :
+                List.of(List.of(HostFiles.PAGES), List.of(HostFiles.CATALOG_A, HostFiles.CATALOG_B))) {
             assertThatThrownBy(new Run(0, unflushed)::run).isInstanceOfAny(AssertionError.class, IbidException.class);
         }
     }
@@ -50,7 +52,8 @@ class VolumePowerCutTest {
             this.seed = seed;
             random = new Random(seed);
             for (int i = 0; i < 5; i++) {
-                versions.put(i + "-".repeat(2_000), new ArrayList<>(List.of(ABSENT))); // long names make the catalog wrap
+                versions.put(
+                        i + "-".repeat(2_000), new ArrayList<>(List.of(ABSENT))); // long names make the catalog wrap
             }
             volume = open();
             unflushed.forEach(name -> files.file(name).ignoresFlush = true);
@@ -108,7 +111,7 @@ class VolumePowerCutTest {
                     volume.delete(name);
                 }
                 case 4 -> append(name, history, content);
-                case 5 -> files.quotaBytes = 250_000 + random.nextInt(600_000);
+                case 5 -> files.quotaBytes = 250_000L + random.nextInt(600_000);
                 case 6 -> {
                     volume.commit();
                     versions.values().forEach(Run::keepLast);
