@@ -18,12 +18,15 @@ async function installFixture(runtime, tab) {
       mkdirSync(join(runtime.directory, 'fixture'), { recursive: true });
       writeFileSync(join(runtime.directory, 'fixture', name), bytes);
     } else {
-      await tab.run(async (_, { name, base64 }) => {
-        let folder = await navigator.storage.getDirectory();
-        for (const part of ['ibid', 'fixture']) folder = await folder.getDirectoryHandle(part, { create: true });
-        const target = await (await folder.getFileHandle(name, { create: true })).createWritable();
-        await (await fetch(`data:;base64,${base64}`)).body.pipeTo(target);
-      }, { name, base64: bytes.toString('base64') });
+      await tab.run(
+        async (_, { name, base64 }) => {
+          let folder = await navigator.storage.getDirectory();
+          for (const part of ['ibid', 'fixture']) folder = await folder.getDirectoryHandle(part, { create: true });
+          const target = await (await folder.getFileHandle(name, { create: true })).createWritable();
+          await (await fetch(`data:;base64,${base64}`)).body.pipeTo(target);
+        },
+        { name, base64: bytes.toString('base64') },
+      );
     }
   }
 }
@@ -31,7 +34,10 @@ async function installFixture(runtime, tab) {
 for (const name of runtimes) {
   test(`storage in ${name}`, async (t) => {
     const runtime = await launch(t, name);
-    await t.test('a kill loses no resolved write', () => killDuringWrites(runtime, 1, { directory: 'killed', key: 1 }));
+    await t.test('a kill loses no resolved write', async () => {
+      const { tab } = await killDuringWrites(runtime, 1, { directory: 'killed', key: 1 });
+      if (name !== 'node') await tab.close();
+    });
     const tab = await runtime.tab();
 
     await t.test('a folder of format 1 opens, but only with its id and its key', async () => {
@@ -49,7 +55,7 @@ for (const name of runtimes) {
     });
 
     if (name === 'node') await testFolders(t, runtime, tab);
-    if (name === 'chromium') await testSiteData(t, runtime, tab);
+    if (name === 'chromium') await testMemory(t, runtime);
   });
 }
 
@@ -88,54 +94,16 @@ async function testFolders(t, runtime, tab) {
 
   await t.test('no write resolves in a deleted folder', async () => {
     rmSync(path('copy'), { recursive: true });
-    await assert.rejects(tab.run(() => rows("UPDATE notes SET text = 'lost'")), /was deleted/);
+    await assert.rejects(
+      tab.run(() => rows("UPDATE notes SET text = 'lost'")),
+      /was deleted/,
+    );
   });
 }
 
-async function testSiteData(t, runtime, tab) {
-  const { origin } = runtime;
-  const devTools = await tab.page.createCDPSession();
-
-  await t.test('a quota that attachments have filled heals by EVICT', async () => {
-    await tab.run(open, { directory: 'photos' });
-    await tab.run(writeNote);
-    await devTools.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 1 });
-    await assert.rejects(tab.run(async () => {
-      for (let seed = 2; ; seed++) {
-        await rows('INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS (:note)', { note: { photo: await attach(seed) } });
-      }
-    }), /the disk is full/);
-    await tab.reload(); // an Attachment object keeps its content
-    await tab.run(open, { directory: 'photos' });
-    await tab.run(() => rows('EVICT FROM notes WHERE true'));
-    await until(async () => (await tab.run(status)).attachmentBytes === 0);
-    await tab.run(writeNote);
-    await tab.run(close);
-    await devTools.send('Storage.overrideQuotaForOrigin', { origin });
-  });
-
-  await t.test("persist reports the browser's decision", async () => {
-    await tab.run(open);
-    assert.equal(await tab.run(() => ditto.storage.persist()), false);
-    await devTools.send('Browser.grantPermissions', { origin, permissions: ['durableStorage'] });
-    assert.equal(await tab.run(() => ditto.storage.persist()), true);
-    assert.equal((await tab.run(status)).isPersistent, true);
-  });
-
-  await t.test("after the site's data is cleared, the database starts empty and is durable again", async () => {
-    await tab.run(writeNote);
-    await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
-    await until(() => tab.log.some((line) => line.includes('data was cleared')));
-    // The first restart may come before the browser has finished, and then another follows.
-    await tab.run(() => until(async () => (await navigator.storage.getDirectory()).getDirectoryHandle('ibid').catch(() => false)));
-    await tab.run(writeNote);
-    await tab.reload();
-    await tab.run(open);
-    assert.ok(await tab.run(hasNote));
-  });
-
+async function testMemory(t, runtime) {
   await t.test('a page without OPFS is told that it runs in memory', async () => {
-    const insecure = await runtime.tab(`http://insecure.test:${new URL(origin).port}/`);
+    const insecure = await runtime.tab(`http://insecure.test:${new URL(runtime.origin).port}/`);
     await insecure.run(open);
     await insecure.run(writeNote);
     assert.ok(await insecure.run(hasNote));

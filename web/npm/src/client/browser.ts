@@ -72,8 +72,14 @@ class BrowserWorker implements WorkerHandle {
   /** A worker has no event for its end, but its lock becomes free. */
   #reportExit(): void {
     const options = { mode: 'shared', signal: this.#terminated.signal } as const;
+    const name = names.workerLock(this.#start.worker);
+    // Once the site's data was cleared, Chromium gives new workers other locks than this page sees.
     navigator.locks
-      .request(names.workerLock(this.#start.worker), options, () => this.#reportCrash('its worker has ended'))
+      .request(name, { mode: 'shared', ifAvailable: true }, async (free) => {
+        if (!free) {
+          await navigator.locks.request(name, options, () => this.#reportCrash('its worker has ended'));
+        }
+      })
       .catch(() => {
         // The worker was terminated on purpose.
       });

@@ -177,9 +177,8 @@ export class Client implements Connection {
     }
     Logger.error(message);
     this.#calls.countCrash(new DittoError('internal', `${message}. ${UNKNOWN_OUTCOME}`));
-    if (isOwnWorker) {
-      this.#restart();
-    }
+    // A follower restarts too: if the site's data was cleared, its worker shares no locks with the new ones.
+    this.#restart();
   }
 
   #onLeaderState(state: 'responsive' | 'busy' | 'stopped'): void {

@@ -4,7 +4,12 @@ const CHECK_INTERVAL_MS = 1_000;
  * Calls `onDeleted` when the site's data is cleared, until `signal` aborts. Chromium goes on accepting writes to the deleted files, and OPFS has no
  * event for that. But it closes the connections of IndexedDB, so an empty database there gives the alarm. Polling covers the other cases.
  */
-export function watchDeletion(folder: FileSystemDirectoryHandle, file: string, signal: AbortSignal, onDeleted: () => void): void {
+export function watchDeletion(
+  folder: FileSystemDirectoryHandle,
+  file: string,
+  signal: AbortSignal,
+  onDeleted: () => void,
+): void {
   const report = () => signal.aborted || onDeleted();
   const check = () => folder.getFileHandle(file).catch((error) => error.name === 'NotFoundError' && report());
   const timer = setInterval(check, CHECK_INTERVAL_MS);

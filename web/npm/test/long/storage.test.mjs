@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { launch, project, runtimes, temporaryFolder } from '../support/harness.mjs';
-import { hasNote, killDuringWrites, open, recoverFromFullDisk, writeNote } from '../support/storage.mjs';
+import { launch, project, runtimes, temporaryFolder, until } from '../support/harness.mjs';
+import { close, hasNote, killDuringWrites, open, recoverFromFullDisk, writeNote } from '../support/storage.mjs';
 
 const UNSHARE = ['--map-root-user', '--mount', '--net'];
 const needs = (name) => ({ skip: !runtimes.includes(name) });
@@ -13,7 +13,8 @@ const needsNamespaces = { skip: spawnSync('unshare', [...UNSHARE, 'true']).statu
 
 for (const name of ['node', 'chromium']) {
   test(`50 kills of ${name} lose no resolved write`, needs(name), async (t) => {
-    t.diagnostic(`${await killDuringWrites(await launch(t, name), 50)} writes have resolved`);
+    const { resolved } = await killDuringWrites(await launch(t, name), 50);
+    t.diagnostic(`${resolved} writes have resolved`);
   });
 }
 
@@ -21,7 +22,8 @@ test('a full quota heals in chromium', needs('chromium'), async (t) => {
   const runtime = await launch(t, 'chromium');
   const tab = await runtime.tab();
   const devTools = await tab.page.createCDPSession();
-  const setQuota = (quotaSize) => devTools.send('Storage.overrideQuotaForOrigin', { origin: runtime.origin, quotaSize });
+  const setQuota = (quotaSize) =>
+    devTools.send('Storage.overrideQuotaForOrigin', { origin: runtime.origin, quotaSize });
   await setQuota(20e6);
   await recoverFromFullDisk(tab, {}, { exhaust: () => setQuota(1), enlarge: () => setQuota(100e6) });
 });
@@ -48,10 +50,14 @@ test('a full disk heals in node', needsNamespaces, async (t) => {
   const root = `/proc/${holder.pid}/root${mountPoint}`;
   const occupy = (megabytes) => writeFileSync(join(root, 'filler'), new Uint8Array(megabytes << 20));
   occupy(8);
-  await recoverFromFullDisk(await (await launch(t, 'node')).tab(), { directory: join(root, 'data') }, {
-    exhaust: () => assert.throws(() => occupy(24), { code: 'ENOSPC' }),
-    enlarge: () => rmSync(join(root, 'filler')),
-  });
+  await recoverFromFullDisk(
+    await (await launch(t, 'node')).tab(),
+    { directory: join(root, 'data') },
+    {
+      exhaust: () => assert.throws(() => occupy(24), { code: 'ENOSPC' }),
+      enlarge: () => rmSync(join(root, 'filler')),
+    },
+  );
 });
 
 test('the lock keeps another container out, until its owner is killed', needsNamespaces, async (t) => {
@@ -73,4 +79,61 @@ test('a private window of firefox runs in memory', needs('firefox'), async (t) =
   await tab.run(writeNote);
   assert.ok(await tab.run(hasNote));
   assert.equal((await tab.run(() => ditto.storage.status())).kind, 'memory');
+});
+
+test('site data in chromium', needs('chromium'), async (t) => {
+  const runtime = await launch(t, 'chromium');
+  const tab = await runtime.tab();
+  const status = () => ditto.storage.status();
+  const { origin } = runtime;
+  const devTools = await tab.page.createCDPSession();
+
+  await t.test('a quota that attachments have filled heals by EVICT', async () => {
+    await tab.run(open, { directory: 'photos' });
+    await tab.run(writeNote);
+    await devTools.send('Storage.overrideQuotaForOrigin', { origin, quotaSize: 1 });
+    await assert.rejects(
+      tab.run(async () => {
+        for (let seed = 2; ; seed++) {
+          await rows('INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS (:note)', {
+            note: { photo: await attach(seed) },
+          });
+        }
+      }),
+      /the disk is full/,
+    );
+    await tab.reload(); // an Attachment object keeps its content
+    await tab.run(open, { directory: 'photos' });
+    await tab.run(() => rows('EVICT FROM notes WHERE true'));
+    await until(async () => (await tab.run(status)).attachmentBytes === 0);
+    await tab.run(writeNote);
+    await tab.run(close);
+    await devTools.send('Storage.overrideQuotaForOrigin', { origin });
+  });
+
+  await t.test("persist reports the browser's decision", async () => {
+    await tab.run(open);
+    assert.equal(await tab.run(() => ditto.storage.persist()), false);
+    await devTools.send('Browser.grantPermissions', { origin, permissions: ['durableStorage'] });
+    assert.equal(await tab.run(() => ditto.storage.persist()), true);
+    assert.equal((await tab.run(status)).isPersistent, true);
+  });
+
+  await t.test("after the site's data is cleared, the database starts empty and is durable again", async () => {
+    await tab.run(writeNote);
+    const follower = await runtime.tab();
+    await follower.run(open);
+    await devTools.send('Storage.clearDataForOrigin', { origin, storageTypes: 'all' });
+    await until(() => tab.log.some((line) => line.includes('data was cleared')));
+    // The first restart may come before the browser has finished, and then another follows.
+    await tab.run(() =>
+      until(async () => (await navigator.storage.getDirectory()).getDirectoryHandle('ibid').catch(() => false)),
+    );
+    await tab.run(writeNote);
+    assert.ok(await follower.run(hasNote));
+    await follower.close();
+    await tab.reload();
+    await tab.run(open);
+    assert.ok(await tab.run(hasNote));
+  });
 });

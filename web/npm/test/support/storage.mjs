@@ -35,7 +35,10 @@ function writeForever(_, first) {
     for (let id = first; ; id++) {
       const note = { _id: id, ...(id % 4 === 0 && { photo: await attach(id) }) };
       const last = { _id: 'last', id, filler: `${id}`.padEnd(60_000, '.') };
-      await rows('INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS (:note), (:last) ON ID CONFLICT DO UPDATE', { note, last });
+      await rows(
+        'INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS (:note), (:last) ON ID CONFLICT DO UPDATE',
+        { note, last },
+      );
       console.log(`resolved ${id}`);
     }
   })();
@@ -43,17 +46,18 @@ function writeForever(_, first) {
 
 /** Returns how many writes are there. */
 async function verifyWrites(_, photosFrom) {
-  const notes = await rows("SELECT * FROM COLLECTION notes (photo ATTACHMENT) WHERE filler IS MISSING ORDER BY _id");
+  const notes = await rows('SELECT * FROM COLLECTION notes (photo ATTACHMENT) WHERE filler IS MISSING ORDER BY _id');
   const [last] = await rows("SELECT id FROM notes WHERE _id = 'last'");
   if (last?.id !== notes.at(-1)?._id) throw new Error('a statement has taken effect in part');
   for (const [id, note] of notes.entries()) {
     if (note._id !== id) throw new Error(`the note ${id} is lost`);
-    if (id >= photosFrom && id % 4 === 0 && !(await isIntact(note.photo, id))) throw new Error(`the photo ${id} differs`);
+    if (id >= photosFrom && id % 4 === 0 && !(await isIntact(note.photo, id)))
+      throw new Error(`the photo ${id} differs`);
   }
   return notes.length;
 }
 
-/** Kills the runtime with SIGKILL during writes, and returns how many of them have resolved. */
+/** Kills the runtime with SIGKILL during writes, and returns how many of them have resolved, and a tab that has the database open. */
 export async function killDuringWrites(runtime, kills, options) {
   let resolved = 0;
   let stored = 0;
@@ -62,7 +66,7 @@ export async function killDuringWrites(runtime, kills, options) {
     await tab.run(open, options);
     stored = await tab.run(verifyWrites, round === kills ? 0 : stored);
     assert.ok(stored >= resolved, `${resolved} writes have resolved, and ${stored} are left after ${round} kills`);
-    if (round === kills) return resolved;
+    if (round === kills) return { tab, resolved };
     tab.record = (lines) => {
       for (const [, id] of lines.matchAll(/resolved (\d+)/g)) resolved = Math.max(resolved, Number(id) + 1);
       if (!lines.startsWith('resolved')) console.error(lines);
@@ -92,7 +96,10 @@ export async function recoverFromFullDisk(tab, options, { exhaust, enlarge }) {
   assert.equal(code, 'store/backend');
   assert.match(message, /the disk is full.*EVICT/);
   assert.ok(resolved > 500, `only ${resolved} documents fit`);
-  await assert.rejects(tab.run(() => ditto.store.newAttachment(new Uint8Array(20 << 20))), /the disk is full/);
+  await assert.rejects(
+    tab.run(() => ditto.store.newAttachment(new Uint8Array(20 << 20))),
+    /the disk is full/,
+  );
 
   await exhaust();
   await tab.reload();
