@@ -33,6 +33,7 @@ for (const name of browsers) {
       for (const role of ['leader', 'follower']) {
         assert.equal((await leaderOf([first, second])) === first, role === 'leader');
         const thaw = await freeze(first);
+        await leaderOf([second]);
         await awaitProgress(second);
         await thaw();
         await awaitProgress(first);

@@ -49,7 +49,7 @@ export class Leader {
   }
 
   async #close(): Promise<void> {
-    (await this.sessions).stop();
+    await (await this.sessions).drain(this.#client);
     await (await this.#engine).close();
   }
 }

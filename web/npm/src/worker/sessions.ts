@@ -1,9 +1,13 @@
+import { encode } from '../cbor.ts';
 import { type Answer, batching, type Commands, randomId, sizeOf, type ToPage } from '../protocol.ts';
 import type { Engine } from './wasm.ts';
 
 /** A page that is this far behind for this long, as one paused in a debugger, loses its session. */
 const MAX_UNACKNOWLEDGED_BYTES = 32 << 20;
 const MAX_BEHIND_MS = 30_000;
+
+/** How long a leader that closes waits for the transactions of other clients. */
+const MAX_DRAIN_MS = 10_000;
 
 export type Post = (message: ToPage) => void;
 
@@ -60,6 +64,21 @@ export class Sessions {
         session.behindSince = undefined;
       }
     }
+  }
+
+  /** Stops between two read-write transactions, which a change of leader would abort. To that end it takes the write lock. */
+  async drain(closingClient: string): Promise<void> {
+    this.#disconnect(closingClient);
+    const holder = randomId();
+    if (this.#sessions.size > 0) {
+      await new Promise<void>((resolve) => {
+        setTimeout(resolve, MAX_DRAIN_MS);
+        this.attach(holder, (message) => message.type === 'answers' && resolve());
+        this.#engine.call(holder, 1, 'transaction.begin', encode({}));
+      });
+    }
+    this.#disconnect(holder);
+    this.stop();
   }
 
   /** Stops all traffic, so that calls go to the next leader and do not fail with this one. */

@@ -95,6 +95,25 @@ test('faults of tabs in Chromium', { skip: !browsers.includes('chromium') }, asy
     await assertSum([tab]);
   });
 
+  await t.test("a leader that calls close lets another tab's transactions finish", async (t) => {
+    const [leader, follower] = await openTabs(t, runtime, 2);
+    await follower.run(() => {
+      globalThis.committed = (async () => {
+        let n = 0;
+        for (; !globalThis.isStopped; n++) {
+          await ditto.store.transaction((transaction) => transaction.execute('UPDATE counters SET n = n + 1'));
+        }
+        return n;
+      })();
+    });
+    await leader.run(() => until(() => observed > 3).then(() => ditto.close()));
+    const committed = await follower.run(() => {
+      globalThis.isStopped = true;
+      return globalThis.committed;
+    });
+    assert.equal(await follower.run(() => read()), committed);
+  });
+
   await t.test('a tab thaws without a network', async (t) => {
     const [tab] = await openTabs(t, runtime, 1);
     await tab.page.setOfflineMode(true);

@@ -1,5 +1,6 @@
 // Steps for the tests of several tabs. The first tab that opens a database leads it.
 import assert from 'node:assert/strict';
+import { until } from './harness.mjs';
 
 /** Opens the database in the tab, and defines `ditto`, `increment()`, `read()` and the `observed` count there. */
 export async function openCounter(tab, database) {
@@ -64,8 +65,8 @@ export async function assertSum(tabs, earlier = 0) {
   return sum;
 }
 
-/** A page waits for the lock of its own worker, and the leader's term lock has the same id. */
-export async function leaderOf(tabs) {
+/** Waits until one of the tabs leads. A page waits for the lock of its own worker, and the leader's term lock has the same id. */
+export function leaderOf(tabs) {
   const leads = () =>
     navigator.locks.request('probe', async () => {
       const { held, pending } = await navigator.locks.query();
@@ -76,12 +77,13 @@ export async function leaderOf(tabs) {
         .at(-1);
       return held.some((lock) => lock.name === `ibid/term/${ditto.absolutePersistenceDirectory}/${worker}`);
     });
-  for (const tab of tabs) {
-    if (await tab.run(leads)) {
-      return tab;
+  return until(async () => {
+    for (const tab of tabs) {
+      if (await tab.run(leads)) {
+        return tab;
+      }
     }
-  }
-  assert.fail('no tab leads');
+  });
 }
 
 /** Three tabs count, while their leader is closed and replaced. Returns the sum. */
@@ -90,10 +92,11 @@ export async function countWhileLeadersClose(runtime, rounds) {
   let opened = 0;
   let sum = 0;
   for (let round = 0; round < rounds; round++) {
+    const counting = tabs.length;
     while (tabs.length < 3) {
       tabs.push(await openCounter(await runtime.tab(), 'closing'));
-      await startCounting(tabs.at(-1), `tab${opened++}`);
     }
+    await Promise.all(tabs.slice(counting).map((tab) => startCounting(tab, `tab${opened++}`)));
     await Promise.all(tabs.map(awaitProgress));
     const [leader] = tabs.splice(tabs.indexOf(await leaderOf(tabs)), 1);
     sum += await stopCountingIn(leader);
