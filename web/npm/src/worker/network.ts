@@ -3,7 +3,16 @@ import { Socket } from './socket.ts';
 
 /** The kind is a constant of `ConnectionFailure.Kind`. One cause always has the same text, so that it is logged once. */
 export type Cause = [
-  kind: 'UNKNOWN_HOST' | 'REFUSED' | 'NO_RESPONSE' | 'NOT_A_PEER' | 'UNTRUSTED_SERVER' | 'DENIED' | 'CLOSED' | 'OTHER',
+  kind:
+    | 'UNKNOWN_HOST'
+    | 'REFUSED'
+    | 'NO_RESPONSE'
+    | 'NOT_A_PEER'
+    | 'UNTRUSTED_SERVER'
+    | 'DENIED'
+    | 'CLOSED'
+    | 'ABANDONED'
+    | 'OTHER',
   text: string,
 ];
 
@@ -15,8 +24,9 @@ export type OnFailure = (...cause: Cause) => void;
 
 /** A token must not follow a redirect, and the server reads no cookies. */
 const REQUEST: RequestInit = { redirect: 'manual', credentials: 'omit', cache: 'no-store' };
+/** The dialer reports this kind only when it repeats. Once, it may be a server that has come back just before the probe. */
 const NO_UPGRADE: Cause = [
-  'OTHER',
+  'ABANDONED',
   'the server responds to HTTP, but the WebSocket failed. A proxy must pass on upgrades. For a page of another origin, ' +
     'the server must be of version 0.3 or later, and a Content-Security-Policy must list the ws or wss URL in connect-src',
 ];
