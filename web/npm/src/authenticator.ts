@@ -1,9 +1,9 @@
 import type { Connection, Watch } from './connection.ts';
 import type { Ditto } from './ditto.ts';
-import { asDittoError, DittoError, engineError, messageOf } from './errors.ts';
+import { asDittoError, DittoError, messageOf } from './errors.ts';
 import { callHandler, Logger } from './logger.ts';
+import { type LoginReply, loginError } from './login-error.ts';
 import { Observer } from './observer.ts';
-import type { Failure } from './protocol.ts';
 import type { Waits } from './waits.ts';
 
 export type AuthenticationStatus = { isAuthenticated: boolean; userID: string | null };
@@ -16,8 +16,6 @@ export type AuthenticationExpirationHandler = (ditto: Ditto, timeUntilExpiration
 
 /** `hasLogin` stays true when a login expires, and ends with a logout. */
 type StatusEvent = { userID: string | null; hasLogin: boolean };
-
-type LoginEvent = { clientInfo: string | null; error: Failure | null };
 
 type Question = { question: number; leftMs: number };
 
@@ -95,8 +93,8 @@ export class Authenticator {
         `login needs a token and a provider as strings, but got ${typeof token} and ${typeof provider}`,
       );
     }
-    return this.#waits.first<LoginEvent>('auth.login', { token, provider }).then(
-      ({ clientInfo, error }) => ({ clientInfo, error: error && engineError(error.code, error.message) }),
+    return this.#waits.first<LoginReply>('auth.login', { token, provider }).then(
+      (reply) => ({ clientInfo: reply.clientInfo, error: loginError(reply) }),
       (thrown) => ({ clientInfo: null, error: asDittoError(thrown) }),
     );
   }

@@ -19,6 +19,11 @@ export { DittoEncryptionKey } from './encryption-key.ts';
 export { DittoError, ERROR_CODES, type ErrorCode } from './errors.ts';
 export { type InitOptions, init, type WebAssemblyModule } from './init.ts';
 export { type CustomLogCallback, Logger, type LogLevel } from './logger.ts';
+export {
+  type AuthenticationLoginFailureCode,
+  DittoAuthenticationLoginError,
+  isAuthenticationLoginError,
+} from './login-error.ts';
 export { Observer } from './observer.ts';
 export * from './presence.ts';
 export { SmallPeerInfo } from './small-peer-info.ts';

@@ -12,6 +12,7 @@ test('a device and its server', async (t) => {
     await t.test(name, async (t) => {
       const tab = await (await launch(t, name)).tab();
       await t.test('the operator sees it, queries it and gets its log', () => operate(server, tab, name));
+      await t.test('it explains why it cannot log in', (t) => failLogins(t, server, tab));
       await t.test('it fetches a large attachment over a breaking link', (t) => fetchPhoto(t, server, tab, name));
     });
   }
@@ -50,6 +51,22 @@ async function operate(server, tab, name) {
   const { id } = await until(async () => (await report()).log_requests.device_logs.logs);
   const archive = await until(() => server.call(`/api/v5/attachments/${id}`).catch(() => undefined));
   assert.match(JSON.parse(String(gunzipSync(archive)).split('\n')[0]).target, /^io.ibid/);
+}
+
+async function failLogins(t, server, tab) {
+  const link = await server.link(t);
+  const logIn = async ({ isAuthenticationLoginError }, cause) => {
+    const { error } = await ditto.auth.login('stranger', 'staff');
+    await until(async () => (await rows('SELECT * FROM system:sync_diagnosis')).some((row) => row.cause === cause));
+    return [isAuthenticationLoginError(error), error.failureCode, error.clientInfoJson];
+  };
+  link.down();
+  await openNotes(tab, { url: link.url, token: 'stranger', directory: 'stranger' });
+  assert.deepEqual(await tab.run(logIn, 'server_unreachable'), [true, 'retryable_or_unknown', null]);
+  link.up();
+  assert.deepEqual(await tab.run(logIn, 'login_rejected'), [true, 'credentials_rejected', '{"hello":"stranger"}']);
+  const [{ remedy }] = await tab.run(() => rows("SELECT * FROM system:sync_diagnosis WHERE cause = 'login_rejected'"));
+  assert.match(remedy, /auth.login/);
 }
 
 async function fetchPhoto(t, server, tab, name) {

@@ -62,6 +62,7 @@ import io.ibid.peer.transport.Transport;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -179,7 +180,7 @@ public final class OpenDatabase implements AutoCloseable {
         loop.runSoon(() -> database.routedQueries().start(transport.tunnelSecurity()));
         database.store().register(remoteQueries);
         database.store().register(supportBundles);
-        database.store().register(new SyncDiagnosis(database, sync, options.server()));
+        database.store().register(new SyncDiagnosis(database, sync, options.server(), Map.of()));
         database.store().register(new LogCollection());
         Machine machine = new JvmMachine(directory.path());
         new ProcessInfo(database, machine, this::syncs, statements::memoryBytes, sync).register();

@@ -5,12 +5,14 @@ import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.CollectionSizes;
 import io.ibid.peer.runtime.ProcessInfo;
 import io.ibid.peer.runtime.SystemInfo;
+import io.ibid.peer.runtime.diagnosis.Cause;
 import io.ibid.peer.runtime.diagnosis.SyncDiagnosis;
 import io.ibid.peer.runtime.statement.StatementRunner;
 import io.ibid.peer.runtime.sync.SyncState;
 import io.ibid.web.disk.DatabaseFolder;
 import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;
+import java.util.Map;
 
 /**
  * Connects the parts of this package to a database.
@@ -24,6 +26,15 @@ public record DeviceCalls(
         SyncState sync,
         EngineLog log,
         Value.Struct description) {
+    /** The usual remedies of these causes name options of the command line. */
+    private static final Map<Cause, String> REMEDIES = Map.of(
+            Cause.NO_TRANSPORT,
+                    "Configure { mode: 'server', url }, since browsers and Node sync through a server only.",
+            Cause.NO_CREDENTIAL, "Call auth.login in the expiration handler.",
+            Cause.LOGIN_REJECTED, "Check the token and the provider that the app passes to auth.login.",
+            Cause.UNTRUSTED_SERVER,
+                    "Give the server a trusted certificate for the name in the URL. In Node, serverCaFile trusts a private CA.");
+
     public void register(Calls calls) {
         Database database = runner.database();
         HostMachine machine = new HostMachine(description, folder);
@@ -36,7 +47,7 @@ public record DeviceCalls(
         database.store().register(log);
         database.store().register(new CollectionSizes(database));
         database.store().register(new SystemInfo(database, machine, sync::listening));
-        database.store().register(new SyncDiagnosis(database, sync, false));
+        database.store().register(new SyncDiagnosis(database, sync, false, REMEDIES));
         new ProcessInfo(database, machine, folder.durable()::syncs, runner::memoryBytes, sync).register();
 
         database.remoteQueries().setHandler(new RemoteQueryHandler(runner, loop));

@@ -78,6 +78,7 @@ final class Authentication implements Account.User {
     private static void reply(Call call, @Nullable String clientInfo, @Nullable IbidException error) {
         call.emit(Value.Struct.EMPTY
                 .with("clientInfo", clientInfo == null ? Value.NULL : Value.of(clientInfo))
+                .with("isRejected", Value.of(error instanceof LoginRejectedException))
                 .with("error", error == null ? Value.NULL : Calls.describe(error)));
     }
 

@@ -29,11 +29,14 @@ public final class SyncDiagnosis implements SystemCollection {
     private final Database database;
     private final SyncState sync;
     private final boolean isServer;
+    private final Map<Cause, String> remedies;
 
-    public SyncDiagnosis(Database database, SyncState sync, boolean isServer) {
+    /** @param remedies replace those that do not apply to this platform */
+    public SyncDiagnosis(Database database, SyncState sync, boolean isServer, Map<Cause, String> remedies) {
         this.database = database;
         this.sync = sync;
         this.isServer = isServer;
+        this.remedies = remedies;
     }
 
     @Override
@@ -50,8 +53,13 @@ public final class SyncDiagnosis implements SystemCollection {
         }
         return byCause.values().stream()
                 .flatMap(alike -> limited(List.copyOf(alike.values())).stream())
-                .map(Finding::row)
+                .map(this::row)
                 .toList();
+    }
+
+    private Value.Struct row(Finding finding) {
+        String remedy = remedies.get(finding.cause());
+        return remedy == null ? finding.row() : finding.row().with("remedy", Value.of(remedy));
     }
 
     /** A server may find the same cause on thousands of devices. The last finding that is listed counts the others. */
