@@ -2,7 +2,7 @@ package io.ibid.web.classlib;
 
 import org.teavm.jso.JSBody;
 
-/** Java's rules for the instructions that trap in Wasm. A division of the least number by -1 traps too. */
+/** Java's rules for the instructions that trap in Wasm, or that TeaVM gets wrong. A division of the least number by -1 traps too. */
 public final class Checked {
     private Checked() {}
 
@@ -36,9 +36,25 @@ public final class Checked {
         return (float) remainder((double) dividend, (double) divisor);
     }
 
+    /** TeaVM subtracts from zero, which never gives -0.0. */
+    public static double negate(double number) {
+        return number * -1;
+    }
+
+    public static float negate(float number) {
+        return number * -1;
+    }
+
     public static void arrayLength(int length) {
         if (length < 0) {
             throw new NegativeArraySizeException();
+        }
+    }
+
+    /** TeaVM's own check of a copy overlooks sums that overflow. */
+    public static void copyRange(int from, int to, int length) {
+        if (from + length < 0 || to + length < 0) {
+            throw new ArrayIndexOutOfBoundsException();
         }
     }
 

@@ -2,20 +2,31 @@ package io.ibid.web.classlib;
 
 import io.ibid.core.platform.CollectionBackports;
 import io.ibid.core.platform.StaticOf;
+import io.ibid.core.platform.StreamBackports;
 import java.util.AbstractMap;
 import java.util.AbstractSet;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Collector;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Collections and streams. */
 public final class CollectionStandIns {
@@ -94,5 +105,39 @@ public final class CollectionStandIns {
     @StaticOf(CollectionBackports.class)
     public static Set<?> keySet(ConcurrentHashMap<?, ?> map) {
         return map.keySet();
+    }
+
+    /** TeaVM's tables use only the low bits of a hash, which are zero for floats such as 2.5, and their buckets are lists. */
+    static int spreadHash(@Nullable Object key) {
+        int hash = Objects.hashCode(key);
+        int mixed = (hash ^ hash >>> 16) * 0x9e3779b9;
+        return mixed ^ mixed >>> 16;
+    }
+
+    /** TeaVM leaves out the delimiters after leading empty strings. */
+    @StaticOf(Collectors.class)
+    public static Collector<CharSequence, ?, String> joining(
+            CharSequence delimiter, CharSequence prefix, CharSequence suffix) {
+        return Collectors.collectingAndThen(
+                Collectors.toList(), parts -> prefix + String.join(delimiter, parts) + suffix);
+    }
+
+    public static <E> boolean removeIf(CopyOnWriteArrayList<E> list, Predicate<? super E> filter) {
+        return list.removeAll(list.stream().filter(filter).toList());
+    }
+
+    /** The build has redirected these calls to a backport, which needs a spliterator that TeaVM lacks. */
+    @StaticOf(StreamBackports.class)
+    public static <T> Stream<T> takeWhile(Stream<T> stream, Predicate<? super T> condition) {
+        return stream.takeWhile(condition);
+    }
+
+    /** TeaVM's removal can break the order of the heap. */
+    public static <E> boolean remove(PriorityQueue<E> queue, Object element) {
+        List<E> rest = new ArrayList<>(queue);
+        boolean wasPresent = rest.remove(element);
+        queue.clear();
+        queue.addAll(rest);
+        return wasPresent;
     }
 }

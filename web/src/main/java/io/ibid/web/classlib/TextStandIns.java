@@ -1,7 +1,12 @@
 package io.ibid.web.classlib;
 
 import io.ibid.core.platform.StaticOf;
+import io.ibid.core.platform.TextBackports;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSBody;
 
 /** Strings and characters. */
@@ -15,11 +20,6 @@ public final class TextStandIns {
 
     public static String toLowerCase(String text) {
         return isAscii(text) ? shift(text, 'A', 'a') : lowerInJavaScript(text);
-    }
-
-    /** The core interns only to save memory in large meshes. TeaVM's pool would need weak references from the host. */
-    public static String intern(String text) {
-        return text;
     }
 
     @JSBody(params = "text", script = "return text.toUpperCase();")
@@ -60,5 +60,59 @@ public final class TextStandIns {
             characters[i] = (char) (highByte << 8 | bytes[offset + i] & 0xff);
         }
         return characters;
+    }
+
+    public static String replaceAll(Matcher matcher, Function<MatchResult, String> replacement) {
+        StringBuffer result = new StringBuffer();
+        matcher.reset();
+        while (matcher.find()) {
+            matcher.appendReplacement(result, replacement.apply(matcher));
+        }
+        return matcher.appendTail(result).toString();
+    }
+
+    /** TeaVM knows only the space. */
+    public static boolean isBlank(String text) {
+        return TextBackports.isBlank(text);
+    }
+
+    public static boolean equalsIgnoreCase(String text, @Nullable String other) {
+        return other != null
+                && other.length() == text.length()
+                && regionMatches(text, true, 0, other, 0, other.length());
+    }
+
+    /** TeaVM compares only the lower cases, and not those of surrogate pairs. */
+    public static boolean regionMatches(
+            String text, boolean ignoresCase, int at, String other, int otherAt, int length) {
+        if (at < 0 || otherAt < 0 || at > (long) text.length() - length || otherAt > (long) other.length() - length) {
+            return false;
+        }
+        for (int i = 0; i < length; i++) {
+            if (text.charAt(at + i) != other.charAt(otherAt + i)
+                    && (!ignoresCase || foldedAt(text, at + i) != foldedAt(other, otherAt + i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static int foldedAt(String text, int index) {
+        return Character.toLowerCase(Character.toUpperCase(text.codePointBefore(index + 1)));
+    }
+
+    /** TeaVM throws for a negative position. */
+    public static boolean startsWith(String text, String prefix, int at) {
+        return regionMatches(text, false, at, prefix, 0, prefix.length());
+    }
+
+    /** TeaVM does not find the empty string past the end. */
+    public static int indexOf(String text, String part, int from) {
+        for (int at = Math.clamp(from, 0, text.length()); at <= text.length() - part.length(); at++) {
+            if (part.isEmpty() || text.charAt(at) == part.charAt(0) && startsWith(text, part, at)) {
+                return at;
+            }
+        }
+        return -1;
     }
 }

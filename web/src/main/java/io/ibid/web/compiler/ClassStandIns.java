@@ -1,11 +1,13 @@
 package io.ibid.web.compiler;
 
 import java.security.MessageDigest;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -19,6 +21,8 @@ import org.teavm.parsing.substitution.SubstituteClassNameMapping;
 final class ClassStandIns implements SubstituteClassNameMapping {
     private static final List<Class<?>> REPLACED = List.of(
             AtomicLongArray.class,
+            Base64.class,
+            ConcurrentHashMap.class,
             ConcurrentLinkedQueue.class,
             ConcurrentSkipListMap.class,
             ConcurrentSkipListSet.class,

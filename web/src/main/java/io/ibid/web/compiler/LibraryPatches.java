@@ -1,8 +1,8 @@
 package io.ibid.web.compiler;
 
+import io.ibid.web.classlib.Checked;
+import io.ibid.web.classlib.CollectionStandIns;
 import io.ibid.web.classlib.TextStandIns;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import org.teavm.model.AccessLevel;
 import org.teavm.model.ClassHierarchy;
 import org.teavm.model.ClassHolder;
@@ -10,9 +10,11 @@ import org.teavm.model.Instruction;
 import org.teavm.model.MethodDescriptor;
 import org.teavm.model.MethodHolder;
 import org.teavm.model.MethodReference;
+import org.teavm.model.Program;
 import org.teavm.model.ValueType;
 import org.teavm.model.emit.ProgramEmitter;
 import org.teavm.model.emit.ValueEmitter;
+import org.teavm.model.instructions.ExitInstruction;
 import org.teavm.model.instructions.InvokeInstruction;
 
 /** The changes that a stand-in cannot express, because they touch what is private. */
@@ -29,15 +31,14 @@ final class LibraryPatches {
             // After a removal has moved the rest to the left, the iterator steps to the right.
             case "java.util.ArrayDeque$1" -> renameCall(method(type, "remove"), "modInc", "modDec");
             case "java.lang.String" -> addLatin1Constructor(type, hierarchy);
+            case "java.lang.System" -> checkOverflow(method(type, "arraycopy").getProgram());
+            case "java.util.TreeMap$EntryIterator" -> checkEndAfterRemoval(type);
+            case "java.util.HashMap", "java.util.LinkedHashMap" ->
+                type.getMethods().forEach(LibraryPatches::spreadHashes);
+            case "java.lang.Integer", "java.lang.Long" ->
+                acceptAllDigits(ProgramEmitter.create(method(type, "decodeDigit"), hierarchy));
             case "org.slf4j.LoggerFactory" -> type.removeMethod(method(type, "<clinit>"));
             default -> {}
-        }
-        for (MethodHolder method : type.getMethods()) {
-            for (Instruction instruction : Instructions.of(method.getProgram())) {
-                if (instruction instanceof InvokeInstruction call) {
-                    widenKeySet(call);
-                }
-            }
         }
     }
 
@@ -73,18 +74,6 @@ final class LibraryPatches {
                         new IllegalStateException(type.getName() + " no longer has " + name + ": review its patch"));
     }
 
-    /** The concurrent maps return plain sets of keys here. */
-    private static void widenKeySet(InvokeInstruction call) {
-        MethodReference callee = call.getMethod();
-        if (callee.getClassName().equals(ConcurrentHashMap.KeySetView.class.getName())) {
-            call.setMethod(new MethodReference(Set.class.getName(), callee.getDescriptor()));
-        } else if (callee.getReturnType().isObject(ConcurrentHashMap.KeySetView.class)) {
-            ValueType[] signature = callee.getSignature();
-            signature[signature.length - 1] = ValueType.parse(Set.class);
-            call.setMethod(new MethodReference(callee.getClassName(), callee.getName(), signature));
-        }
-    }
-
     private static void addLatin1Constructor(ClassHolder string, ClassHierarchy hierarchy) {
         MethodHolder constructor = new MethodHolder(
                 new MethodDescriptor("<init>", byte[].class, int.class, int.class, int.class, void.class));
@@ -101,5 +90,48 @@ final class LibraryPatches {
                 body.var(4, int.class));
         body.var(0, String.class).invokeSpecial(String.class, "<init>", characters);
         body.exit();
+    }
+
+    private static void checkOverflow(Program arraycopy) {
+        MethodReference check =
+                new MethodReference(Checked.class, "copyRange", int.class, int.class, int.class, void.class);
+        arraycopy
+                .basicBlockAt(0)
+                .addFirst(Instructions.staticCall(
+                        check, null, arraycopy.variableAt(2), arraycopy.variableAt(4), arraycopy.variableAt(5)));
+    }
+
+    /** After a removal the iterator of a range overlooks its end, so clearing a range would clear all that follows it. */
+    private static void checkEndAfterRemoval(ClassHolder iterator) {
+        Program remove = method(iterator, "remove").getProgram();
+        for (Instruction instruction : Instructions.of(remove)) {
+            if (instruction instanceof ExitInstruction exit) {
+                InvokeInstruction check = Instructions.staticCall(
+                        method(iterator, "checkFinished").getReference(), null);
+                check.setInstance(remove.variableAt(0));
+                exit.insertPrevious(check);
+            }
+        }
+    }
+
+    private static void spreadHashes(MethodHolder method) {
+        MethodReference spread = new MethodReference(CollectionStandIns.class, "spreadHash", Object.class, int.class);
+        for (Instruction instruction : Instructions.of(method.getProgram())) {
+            if (instruction instanceof InvokeInstruction call
+                    && call.getMethod().getName().equals("hashCode")) {
+                call.replace(Instructions.staticCall(
+                        spread,
+                        call.getReceiver(),
+                        call.getInstance() != null
+                                ? call.getInstance()
+                                : call.getArguments().getFirst()));
+            }
+        }
+    }
+
+    /** The JDK parses the digits of every script. */
+    private static void acceptAllDigits(ProgramEmitter body) {
+        body.invoke(Character.class, "digit", int.class, body.var(1, char.class), body.constant(Character.MAX_RADIX))
+                .returnValue();
     }
 }

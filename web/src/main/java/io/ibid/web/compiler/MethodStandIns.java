@@ -7,8 +7,9 @@ import io.ibid.core.platform.NumberBackports;
 import io.ibid.core.platform.StaticOf;
 import io.ibid.core.platform.StreamBackports;
 import io.ibid.core.platform.TextBackports;
+import io.ibid.web.classlib.ArrayStandIns;
+import io.ibid.web.classlib.CharsetStandIns;
 import io.ibid.web.classlib.CollectionStandIns;
-import io.ibid.web.classlib.MethodOf;
 import io.ibid.web.classlib.NumberStandIns;
 import io.ibid.web.classlib.PlatformStandIns;
 import io.ibid.web.classlib.TextStandIns;
@@ -44,8 +45,13 @@ final class MethodStandIns {
             NumberBackports.class,
             StreamBackports.class,
             TextBackports.class);
-    private static final List<Class<?>> STAND_INS =
-            List.of(CollectionStandIns.class, NumberStandIns.class, PlatformStandIns.class, TextStandIns.class);
+    private static final List<Class<?>> STAND_INS = List.of(
+            ArrayStandIns.class,
+            CharsetStandIns.class,
+            CollectionStandIns.class,
+            NumberStandIns.class,
+            PlatformStandIns.class,
+            TextStandIns.class);
 
     private record StandIn(MethodReference target, boolean isStatic, boolean replaces) {
         MethodDescriptor original() {
@@ -68,11 +74,8 @@ final class MethodStandIns {
         for (MethodReader method : classes.get(holder.getName()).getMethods()) {
             if (method.getLevel() == AccessLevel.PUBLIC) {
                 AnnotationReader staticOf = method.getAnnotations().get(StaticOf.class.getName());
-                AnnotationReader methodOf = method.getAnnotations().get(MethodOf.class.getName());
-                String owner = methodOf != null
-                        ? methodOf.getValue("value").getString()
-                        : nameOf(
-                                staticOf != null ? staticOf.getValue("value").getJavaClass() : method.parameterType(0));
+                String owner =
+                        nameOf(staticOf != null ? staticOf.getValue("value").getJavaClass() : method.parameterType(0));
                 byOwner.computeIfAbsent(owner, first -> new ArrayList<>())
                         .add(new StandIn(method.getReference(), staticOf != null, replaces));
             }
@@ -89,7 +92,6 @@ final class MethodStandIns {
                 forward(type, standIn);
             }
         }
-        LibraryPatches.apply(type, new ClassHierarchy(classes));
     }
 
     private boolean lacks(ClassHolder type, MethodDescriptor method) {

@@ -1,6 +1,7 @@
 package io.ibid.web.compiler;
 
 import io.ibid.web.classlib.Checked;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -9,12 +10,15 @@ import org.teavm.model.Instruction;
 import org.teavm.model.MethodReference;
 import org.teavm.model.Variable;
 import org.teavm.model.instructions.BinaryInstruction;
+import org.teavm.model.instructions.BinaryOperation;
 import org.teavm.model.instructions.ConstructArrayInstruction;
+import org.teavm.model.instructions.ConstructMultiArrayInstruction;
 import org.teavm.model.instructions.IntegerConstantInstruction;
 import org.teavm.model.instructions.LongConstantInstruction;
+import org.teavm.model.instructions.NegateInstruction;
 import org.teavm.model.instructions.NumericOperandType;
 
-/** Routes integer divisions and array allocations through {@link Checked}. TeaVM's strict mode lets them trap, and no handler runs then. */
+/** Routes through {@link Checked} the instructions that TeaVM computes wrongly or lets trap. No handler runs after a trap. */
 final class TrapChecks {
     private static final MethodReference LENGTH =
             new MethodReference(Checked.class, "arrayLength", int.class, void.class);
@@ -23,7 +27,8 @@ final class TrapChecks {
 
     static void insert(ClassHolder type) {
         // TeaVM's own runtime starts before exceptions can be made.
-        if (!type.getName().equals(Checked.class.getName()) && !type.getName().startsWith("org.teavm.")) {
+        if (!type.getName().equals(Checked.class.getName())
+                && (!type.getName().startsWith("org.teavm.") || type.getName().startsWith("org.teavm.classlib."))) {
             type.getMethods().forEach(method -> insert(Instructions.of(method.getProgram())));
         }
     }
@@ -39,6 +44,13 @@ final class TrapChecks {
                 case ConstructArrayInstruction array
                 when !positive.contains(array.getSize()) ->
                     array.insertPrevious(Instructions.staticCall(LENGTH, null, array.getSize()));
+                case ConstructMultiArrayInstruction array ->
+                    array.getDimensions()
+                            .forEach(size -> array.insertPrevious(Instructions.staticCall(LENGTH, null, size)));
+                case NegateInstruction negation
+                when !isInteger(negation.getOperandType()) ->
+                    negation.replace(
+                            call("negate", negation.getOperandType(), negation.getReceiver(), negation.getOperand()));
                 case BinaryInstruction binary
                 when !positive.contains(binary.getSecondOperand()) -> checkDivision(binary);
                 default -> {}
@@ -47,23 +59,30 @@ final class TrapChecks {
     }
 
     private static void checkDivision(BinaryInstruction binary) {
-        boolean isInteger =
-                binary.getOperandType() == NumericOperandType.INT || binary.getOperandType() == NumericOperandType.LONG;
-        String name = switch (binary.getOperation()) {
-            case DIVIDE -> isInteger ? "divide" : null;
-            case MODULO -> "remainder";
-            default -> null;
-        };
-        Class<?> type = switch (binary.getOperandType()) {
+        boolean isRemainder = binary.getOperation() == BinaryOperation.MODULO;
+        if (isRemainder || binary.getOperation() == BinaryOperation.DIVIDE && isInteger(binary.getOperandType())) {
+            binary.replace(call(
+                    isRemainder ? "remainder" : "divide",
+                    binary.getOperandType(),
+                    binary.getReceiver(),
+                    binary.getFirstOperand(),
+                    binary.getSecondOperand()));
+        }
+    }
+
+    private static boolean isInteger(NumericOperandType type) {
+        return type == NumericOperandType.INT || type == NumericOperandType.LONG;
+    }
+
+    private static Instruction call(String name, NumericOperandType type, Variable result, Variable... operands) {
+        Class<?>[] signature = new Class<?>[operands.length + 1];
+        Class<?> primitive = switch (type) {
             case INT -> int.class;
             case LONG -> long.class;
             case FLOAT -> float.class;
             case DOUBLE -> double.class;
         };
-        if (name != null) {
-            MethodReference checked = new MethodReference(Checked.class, name, type, type, type);
-            binary.replace(Instructions.staticCall(
-                    checked, binary.getReceiver(), binary.getFirstOperand(), binary.getSecondOperand()));
-        }
+        Arrays.fill(signature, primitive);
+        return Instructions.staticCall(new MethodReference(Checked.class, name, signature), result, operands);
     }
 }

@@ -11,6 +11,7 @@ import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.teavm.model.ClassHierarchy;
 import org.teavm.model.ClassHolder;
 import org.teavm.model.ClassHolderSource;
 import org.teavm.model.PreOptimizingClassHolderSource;
@@ -67,11 +68,14 @@ public final class WasmCompiler {
             ReferenceCache references = new ReferenceCache();
             Scripts scripts = new Scripts();
             ClassHolderSource parsed = new ClasspathClassHolderSource(resources, references, new ClassStandIns(loader));
+            ClassHierarchy hierarchy = new ClassHierarchy(parsed);
             MethodStandIns standIns = new MethodStandIns(parsed);
             ClassHolderSource classes = name -> {
                 ClassHolder type = parsed.get(name);
                 if (type != null) {
                     standIns.apply(type);
+                    LibraryPatches.apply(type, hierarchy);
+                    SingleThread.apply(type);
                     TrapChecks.insert(type);
                     scripts.extract(type);
                 }
@@ -87,6 +91,7 @@ public final class WasmCompiler {
                     .build();
             vm.setOptimizationLevel(level);
             vm.installPlugins();
+            vm.add(RecordMethods.BOOTSTRAP, new RecordMethods());
             vm.setEntryPoint(mainClass);
             MemoryBuildTarget output = new MemoryBuildTarget();
             vm.build(output, WASM);

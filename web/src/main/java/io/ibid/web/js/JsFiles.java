@@ -133,7 +133,7 @@ public final class JsFiles implements HostFiles, Residence {
                 if (bytes == null) {
                     throw new IOException(host.getError());
                 }
-                System.arraycopy(JsBytes.toJava(bytes), 0, into, offset + done, count);
+                JsBytes.toJava(bytes, into, offset + done, count);
             }
         }
 

@@ -120,6 +120,10 @@ function memoryImports(module) {
   const memory = new WebAssembly.Memory({ initial: min, maximum: MAX_PAGES });
   return {
     env: { memory },
+    bytes: {
+      copyOut: (address, target, offset, count) => target.set(new Uint8Array(memory.buffer, address, count), offset),
+      copyIn: (address, source, offset, count) => new Uint8Array(memory.buffer, address, count).set(source.subarray(offset, offset + count)),
+    },
     teavmMemory: { linearMemory: () => memory.buffer, notifyHeapResized() {}, heapOffset: Math.ceil(dataSize / 256) * 256, maxSize: 2 ** 31 - 1 },
   };
 }
@@ -134,9 +138,11 @@ function runtimeImports(boundary) {
       return { getStack: () => framesOf(error) };
     },
     decorateException: (exception) => boundary.wasm?.['teavm.setJsException'](exception, origin),
-    // Only literals enter TeaVM's pool of strings, so its references need not be weak.
-    createStringWeakRef: (text) => ({ text }),
-    stringDeref: (reference) => reference.text,
+    createWeakRef(referent, _reference, queue) {
+      if (queue !== null) throw new Error('The loader supports no ReferenceQueue');
+      return new WeakRef(referent);
+    },
+    deref: (reference) => reference.deref() ?? null,
   };
 }
 

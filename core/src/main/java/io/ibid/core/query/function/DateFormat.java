@@ -6,7 +6,6 @@ import java.time.Month;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
-import java.time.format.TextStyle;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -138,15 +137,20 @@ final class DateFormat {
             case PLAIN_OFFSET -> offset(out, time, "");
             case ZONE_NAME -> out.append(zoneName(time.getZone()));
             case DAY_OF_YEAR -> digits(out, time.getDayOfYear(), 3);
-            case SHORT_MONTH_NAME -> out.append(time.getMonth().getDisplayName(TextStyle.SHORT, Locale.ROOT));
+            case SHORT_MONTH_NAME -> out.append(abbreviated(time.getMonth()));
             case MONTH_NAME -> out.append(monthName(time));
-            case SHORT_WEEKDAY_NAME -> out.append(time.getDayOfWeek().getDisplayName(TextStyle.SHORT, Locale.ROOT));
+            case SHORT_WEEKDAY_NAME -> out.append(abbreviated(time.getDayOfWeek()));
             case WEEKDAY_NAME -> out.append(capitalised(time.getDayOfWeek().name()));
         }
     }
 
     static String monthName(ZonedDateTime time) {
         return capitalised(time.getMonth().name());
+    }
+
+    /** The runtimes disagree about the names in the root locale. */
+    private static String abbreviated(Enum<?> monthOrDay) {
+        return capitalised(monthOrDay.name().substring(0, 3));
     }
 
     private static String capitalised(String name) {
@@ -267,7 +271,7 @@ final class DateFormat {
 
         boolean month(boolean full) {
             for (Month month : Month.values()) {
-                if (name(full ? capitalised(month.name()) : month.getDisplayName(TextStyle.SHORT, Locale.ROOT))) {
+                if (name(full ? capitalised(month.name()) : abbreviated(month))) {
                     numbers[Field.MONTH.ordinal()] = month.getValue();
                     return true;
                 }
@@ -277,7 +281,7 @@ final class DateFormat {
 
         boolean weekday(boolean full) {
             for (DayOfWeek day : DayOfWeek.values()) {
-                if (name(full ? capitalised(day.name()) : day.getDisplayName(TextStyle.SHORT, Locale.ROOT))) {
+                if (name(full ? capitalised(day.name()) : abbreviated(day))) {
                     return true;
                 }
             }

@@ -10,9 +10,10 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.FieldType;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.View;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import java.util.Locale;
 
 /** Holds a written document to the limits of its size. Stateless. */
 final class DocumentSize {
@@ -73,6 +74,6 @@ final class DocumentSize {
     }
 
     private static String kilobytes(long bytes) {
-        return String.format(Locale.ROOT, "%.1f", bytes / 1000.0);
+        return BigDecimal.valueOf(bytes, 3).setScale(1, RoundingMode.HALF_UP).toString();
     }
 }
