@@ -39,7 +39,6 @@ public final class DatabaseFolder implements AutoCloseable {
     private static final String STORE = "store/";
     private static final String DEVICE_KEY = "device_key";
 
-    /** A reload does not close the database, so the next page replays up to this much of the journal. */
     private static final long MEMTABLE_BYTES = 4 << 20;
 
     private final HostFiles files;
@@ -55,6 +54,7 @@ public final class DatabaseFolder implements AutoCloseable {
     private final Storage durable;
     private final Storage scratch;
     private final VolumeBlobs blobFiles;
+    private final JournalTrimmer trimmer;
     private boolean isClosed;
 
     /**
@@ -94,6 +94,7 @@ public final class DatabaseFolder implements AutoCloseable {
         memory = budget.openAccounts();
         durable = Store.cached(sorted, memory);
         blobFiles = new VolumeBlobs(space, timers);
+        trimmer = new JournalTrimmer(sorted, timers);
         space.start(sorted);
         if (files.kind().equals("memory")) {
             LOG.warn(
@@ -150,6 +151,7 @@ public final class DatabaseFolder implements AutoCloseable {
             }
         }));
         database.listen(commit -> {
+            trimmer.onCommit();
             if (commit.evicts()) {
                 space.onEviction();
             }

@@ -16,10 +16,18 @@ final class Inode {
 
     int openCount;
 
-    /** Whether a flush has failed since its last force, and may have dropped its writes. */
-    boolean isSuspect;
+    /** A failed flush may have dropped the file's writes. Its next force reports that, and the one after it starts afresh. */
+    enum FlushFailure {
+        NONE,
+        UNREPORTED,
+        REPORTED
+    }
 
+    FlushFailure failure = FlushFailure.NONE;
     long length;
+
+    /** What the catalog gets. Beyond it, the disk may still have the bytes of another file. */
+    long flushedLength;
 
     /** After a failed write there may be more than the length needs. */
     int pageCount;
@@ -44,8 +52,8 @@ final class Inode {
 
     /** Writes the length, and the first page and the size of each run. */
     void encode(ByteWriter out) {
-        out.varint(length);
-        int end = Pages.covering(length);
+        out.varint(flushedLength);
+        int end = Pages.covering(flushedLength);
         for (int index = 0; index < end; ) {
             int run = runAt(index, end);
             out.varint(pages[index]).varint(run);
@@ -58,6 +66,7 @@ final class Inode {
         inode.name = name;
         inode.wasNamed = true;
         inode.length = in.varint();
+        inode.flushedLength = inode.length;
         int end = Pages.covering(inode.length);
         while (inode.pageCount < end) {
             int first = in.varint(Integer.MAX_VALUE - end);

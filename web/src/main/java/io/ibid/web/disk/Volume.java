@@ -2,6 +2,7 @@ package io.ibid.web.disk;
 
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.web.disk.Inode.FlushFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -180,8 +181,13 @@ final class Volume {
 
     /** Makes the file's content durable, and its name too. */
     void force(Inode inode) throws IOException {
+        if (inode.failure == FlushFailure.REPORTED) {
+            inode.failure = FlushFailure.NONE;
+            onWrite(inode);
+            onChanged(inode);
+        }
         try {
-            if (inode.isSuspect) {
+            if (inode.failure == FlushFailure.UNREPORTED) {
                 throw new IOException("an earlier fsync failed");
             }
             if (inode.name != null && uncommitted.contains(inode.name)) {
@@ -190,7 +196,9 @@ final class Volume {
                 flush();
             }
         } finally {
-            inode.isSuspect = false;
+            if (inode.failure == FlushFailure.UNREPORTED) {
+                inode.failure = FlushFailure.REPORTED;
+            }
         }
     }
 
@@ -199,11 +207,15 @@ final class Volume {
         try {
             pages.file.flush();
         } catch (IOException e) {
-            unflushed.forEach(inode -> inode.isSuspect = true);
+            unflushed.forEach(inode -> inode.failure = FlushFailure.UNREPORTED);
             throw e;
-        } finally {
-            unflushed.clear();
         }
+        for (Inode inode : unflushed) {
+            if (inode.failure == FlushFailure.NONE) {
+                inode.flushedLength = inode.length;
+            }
+        }
+        unflushed.clear();
     }
 
     /** Makes all names and lengths durable, atomically. */

@@ -191,6 +191,12 @@ class DatabaseFolderTest {
         assertThatThrownBy(first::force).hasMessage("EIO");
         files.beforeChange = () -> {};
         assertThatThrownBy(second::force).hasMessage("an earlier fsync failed");
+
+        first.write(0, KEY, 1);
+        first.force();
+        Volume recovered = new Volume(files.afterPowerCut(random), () -> {});
+        assertThat(recovered.length("first")).isEqualTo(1);
+        assertThat(recovered.length("second")).isZero();
     }
 
     @Test

@@ -55,6 +55,28 @@ class FullDiskTest {
         removalsFreeTheQuota(5, 50, 2_000, "EVICT");
     }
 
+    @Test
+    void aPauseOfTheWritesFreesALongJournal() {
+        try (TestEngine engine = new TestEngine()) {
+            insert(engine, 1, 100_000).reply();
+            long withShortJournal = storeBytes(engine);
+            engine.host.advance(500);
+            assertThat(storeBytes(engine)).isEqualTo(withShortJournal);
+            for (int i = 0; i < 5; i++) {
+                insert(engine, 1, 100_000).reply();
+            }
+            engine.host.advance(500);
+            engine.host.advance(500);
+            assertThat(storeBytes(engine)).isBetween(600_000L, 700_000L);
+        }
+    }
+
+    private static long storeBytes(TestEngine engine) {
+        Value.Struct status =
+                (Value.Struct) engine.page.send("storage.status", "{}").reply();
+        return ((Value.Int) status.get("storeBytes")).value();
+    }
+
     @Tag("long")
     @ParameterizedTest
     @CsvSource({"3,5,2000,EVICT", "8,500,1,EVICT", "8,200,300,DELETE", "16,1000,2000,EVICT", "12,4,100000,DELETE"})

@@ -111,7 +111,8 @@ public final class ModelFiles implements HostFiles {
         @Override
         public void write(long position, byte[] from, int offset, int length) throws IOException {
             dirty.set((int) position / SECTOR_BYTES, Math.ceilDiv((int) position + length, SECTOR_BYTES));
-            System.arraycopy(from, offset, cached, (int) position, length / 2);
+            long tornAt = (position + length / 2) / SECTOR_BYTES * SECTOR_BYTES; // a sector is atomic, see OpenFile
+            System.arraycopy(from, offset, cached, (int) position, (int) Math.max(0, tornAt - position));
             beforeChange.run();
             System.arraycopy(from, offset, cached, (int) position, length);
         }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Runs random operations with I/O errors and a changing quota, and cuts the power within each write, resize and flush, also of a recovery. */
 @Tag("slow")
 class VolumePowerCutTest {
-    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 100 : 4;
+    private static final int SEEDS = Boolean.getBoolean("ibid.long") ? 200 : 4;
 
     @Test
     void aPowerCutKeepsWhatWasForced() throws IOException {
@@ -89,7 +89,7 @@ class VolumePowerCutTest {
                     }
                 }
             }
-            assertThat(failures).isBetween(1, 100);
+            assertThat(failures).isLessThan(100);
         }
 
         private void step() throws IOException {

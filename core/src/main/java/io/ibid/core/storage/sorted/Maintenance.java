@@ -189,11 +189,9 @@ final class Maintenance {
         }
         scheduleFlush();
         scheduleMerge();
-        long journalBytes =
-                catalog.noted().values().stream().mapToLong(Long::longValue).sum();
         if (DiskThreshold.RECLAIM_BUSY_BYTES.isExceededBy(bytesSinceReview.getAndSet(0))) {
             scheduleReview();
-        } else if (DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(journalBytes)) {
+        } else if (DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(journalBytes())) {
             storage.checkpoint();
         }
         if (merges.isFullPending()) {
@@ -201,6 +199,17 @@ final class Maintenance {
             scheduleReview();
         } else {
             reclaim();
+        }
+    }
+
+    private long journalBytes() {
+        return catalog.noted().values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    void trimJournal(long bytesMax) {
+        if (journalBytes() > bytesMax) {
+            attemptAlone(storage::checkpoint);
+            scheduleMerge();
         }
     }
 

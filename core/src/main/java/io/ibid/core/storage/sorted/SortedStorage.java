@@ -327,6 +327,11 @@ public final class SortedStorage implements Storage {
         maintenance.reclaimNow();
     }
 
+    /** Moves a longer journal to tables, so that an opening after a kill has little to replay. A failure is reported as a warning. */
+    public void trimJournal(long bytesMax) {
+        maintenance.trimJournal(bytesMax);
+    }
+
     void deleteDiscarded() {
         tables.deleteDiscarded();
     }
