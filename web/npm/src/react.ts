@@ -1,5 +1,3 @@
-'use client';
-
 // Only types come from the SDK, so this bundle holds no second copy of it.
 import { createContext, createElement, type ReactNode, useContext, useEffect, useState } from 'react';
 import type { Ditto, DittoError, DQLQueryArguments, PresenceGraph } from './index.ts';
