@@ -22,6 +22,8 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collector;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -139,5 +141,20 @@ public final class CollectionStandIns {
         queue.clear();
         queue.addAll(rest);
         return wasPresent;
+    }
+
+    /** TeaVM computes each successor before it is asked for, so it also applies the function to the element that ends the stream. */
+    @StaticOf(Stream.class)
+    public static <T> Stream<T> iterate(T first, UnaryOperator<T> successor) {
+        return Stream.generate(new Supplier<T>() {
+            private Supplier<T> next = () -> first;
+
+            @Override
+            public T get() {
+                T element = next.get();
+                next = () -> successor.apply(element);
+                return element;
+            }
+        });
     }
 }

@@ -28,7 +28,7 @@ class WasmParityTest {
     private static final List<String> ENCODINGS = classes("io.ibid.core.%sTest", """
             value.BinaryForm value.Bytes value.Cbor value.DocumentId value.FloatText value.Json value.OrderedKey value.OrderedTuple
             value.ValueOrder crdt.DeltaCodec crdt.HybridClock crdt.VersionVector store.record.Record sync.reconcile.HashFilter
-            sync.wire.EntryBytes sync.wire.Frame sync.wire.LinkTerms sync.wire.PlainEntry""");
+            sync.wire.EntryBytes sync.wire.Frame sync.wire.FrameJazzer sync.wire.LinkTerms sync.wire.PlainEntry""");
     private static final List<String> FILES = classes("io.ibid.simulation.disk.%sTest", "SortedDamage SortedPowerCut");
     private static final List<String> LIBRARY =
             classes("io.ibid.web.parity.probe.%sCases", "Collection Miscompilation Number Text");

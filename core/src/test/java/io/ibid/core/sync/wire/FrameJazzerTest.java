@@ -1,14 +1,18 @@
 package io.ibid.core.sync.wire;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ValueGenerator;
 import io.ibid.testkit.FuzzTarget;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 
 /** An input is the frames of one session, each after its length. The entries that they carry must merge. */
 class FrameJazzerTest implements FuzzTarget {
@@ -55,6 +59,18 @@ class FrameJazzerTest implements FuzzTarget {
             document.extract(Known.NOTHING).requireValid();
         }
         return true;
+    }
+
+    /** Needs no fuzzer, so it also runs in Wasm. */
+    @Test
+    void damaged_sessions_are_merged_or_rejected() {
+        ValueGenerator generator = new ValueGenerator(1);
+        List<byte[]> sessions = seeds();
+        int accepted = 0;
+        for (int i = 0; i < 3_000; i++) {
+            accepted += accepts(generator.mutated(sessions.get(i % sessions.size()))) ? 1 : 0;
+        }
+        assertThat(accepted).isBetween(1, 2_999);
     }
 
     private static List<byte[]> split(byte[] input) {

@@ -3,6 +3,7 @@ package io.ibid.web.parity.probe;
 import static io.ibid.web.parity.probe.Transcript.calls;
 
 import io.ibid.core.platform.Hex;
+import io.ibid.core.platform.StreamBackports;
 import io.ibid.core.value.Value;
 import java.math.BigDecimal;
 import java.math.MathContext;
@@ -147,5 +148,13 @@ final class MiscompilationCases {
 
     void long_durations_saturate() {
         Transcript.add(TimeUnit.SECONDS.toMillis(Long.MAX_VALUE / 2));
+    }
+
+    void a_stream_computes_no_successor_of_its_end() {
+        int[] next = {1, -1};
+        calls(
+                next,
+                () -> StreamBackports.iterate(0, (int at) -> at >= 0, (int at) -> next[at])
+                        .toArray());
     }
 }

@@ -1,0 +1,47 @@
+package io.ibid.web.compiler;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.testkit.Command;
+import io.ibid.testkit.Programs;
+import java.nio.file.Path;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.teavm.jso.JSExport;
+
+@Tag("slow")
+class WasmCompilerTest {
+    /** Uses a class that TeaVM lacks. */
+    public static final class Blocking {
+        private Blocking() {}
+
+        @JSExport
+        public static int permits() {
+            return new Semaphore(1).availablePermits();
+        }
+    }
+
+    @Test
+    void a_missing_call_fails_the_build_and_names_its_caller(@TempDir Path folder) {
+        assertThatThrownBy(() -> WasmCompiler.main(new String[] {Blocking.class.getName(), folder.toString()}))
+                .hasMessageContainingAll("java.util.concurrent.Semaphore was not found", "Blocking.permits");
+        assertThat(folder).isEmptyDirectory();
+    }
+
+    /** Without {@link NullCheckPhis}, Node 22 runs into the time limit of the test. */
+    @Test
+    @Tag("long")
+    void node_can_optimize_every_function_of_the_engine() throws Exception {
+        String script =
+                "console.log(WebAssembly.Module.exports(new WebAssembly.Module(fs.readFileSync('target/wasm/ibid.wasm'))))";
+
+        String exports = Command.of(
+                        Programs.requireNode22(), "--no-liftoff", "--no-wasm-lazy-compilation", "-e", script)
+                .output();
+
+        assertThat(exports).contains("teavm.javaException");
+    }
+}
