@@ -93,4 +93,9 @@ public final class NumberStandIns {
         }
         return duration < Long.MIN_VALUE / factor ? Long.MIN_VALUE : target.convert(duration, source);
     }
+
+    /** TeaVM overflows where the product is 2^63. */
+    public static BigDecimal multiply(BigDecimal a, BigDecimal b) {
+        return new BigDecimal(a.unscaledValue().multiply(b.unscaledValue()), Math.addExact(a.scale(), b.scale()));
+    }
 }

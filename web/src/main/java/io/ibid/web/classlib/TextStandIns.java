@@ -115,4 +115,15 @@ public final class TextStandIns {
         }
         return -1;
     }
+
+    /** TeaVM reads before the start if the text begins with a low surrogate. */
+    public static int offsetByCodePoints(String text, int index, int count) {
+        int at = Objects.checkIndex(index, text.length() + 1);
+        for (int left = count; left != 0; left -= Integer.signum(count)) {
+            at += count > 0
+                    ? Character.charCount(text.codePointAt(at))
+                    : -Character.charCount(text.codePointBefore(at));
+        }
+        return at;
+    }
 }

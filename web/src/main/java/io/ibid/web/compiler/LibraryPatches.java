@@ -37,7 +37,13 @@ final class LibraryPatches {
                 type.getMethods().forEach(LibraryPatches::spreadHashes);
             case "java.lang.Integer", "java.lang.Long" ->
                 acceptAllDigits(ProgramEmitter.create(method(type, "decodeDigit"), hierarchy));
-            case "org.slf4j.LoggerFactory" -> type.removeMethod(method(type, "<clinit>"));
+            case "io.ibid.web.classlib.ZoneStandIns" ->
+                ProgramEmitter.create(method(type, "table"), hierarchy)
+                        .constant(ZoneTable.write())
+                        .returnValue();
+            // Their stand-ins need no providers.
+            case "org.slf4j.LoggerFactory", "java.time.zone.ZoneRulesProvider" ->
+                type.removeMethod(method(type, "<clinit>"));
             default -> {}
         }
     }

@@ -13,6 +13,7 @@ import io.ibid.web.classlib.CollectionStandIns;
 import io.ibid.web.classlib.NumberStandIns;
 import io.ibid.web.classlib.PlatformStandIns;
 import io.ibid.web.classlib.TextStandIns;
+import io.ibid.web.classlib.ZoneStandIns;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -51,7 +52,8 @@ final class MethodStandIns {
             CollectionStandIns.class,
             NumberStandIns.class,
             PlatformStandIns.class,
-            TextStandIns.class);
+            TextStandIns.class,
+            ZoneStandIns.class);
 
     private record StandIn(MethodReference target, boolean isStatic, boolean replaces) {
         MethodDescriptor original() {

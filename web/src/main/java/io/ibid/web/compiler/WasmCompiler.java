@@ -36,7 +36,7 @@ public final class WasmCompiler {
                 .toList();
         Path folder = Path.of(arguments[1]);
         boolean keepsNames = Boolean.getBoolean("ibid.wasm.names");
-        String inputs = arguments[0] + " " + keepsNames + " " + hash(classPath) + " ";
+        String inputs = arguments[0] + " " + keepsNames + " " + Runtime.version() + " " + hash(classPath) + " ";
         List<File> outputs = Stream.of(WASM, "runtime.js", "runtime.d.ts")
                 .map(name -> folder.resolve(name).toFile())
                 .toList();

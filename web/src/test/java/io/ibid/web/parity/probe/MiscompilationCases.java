@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The smallest program for each fault of TeaVM that docs/internals/decisions/web.md lists. */
+/** Small programs that TeaVM gets wrong without our corrections. */
 final class MiscompilationCases {
     private static int initializations;
 
@@ -156,5 +156,13 @@ final class MiscompilationCases {
                 next,
                 () -> StreamBackports.iterate(0, (int at) -> at >= 0, (int at) -> next[at])
                         .toArray());
+    }
+
+    void a_product_of_decimals_does_not_overflow() {
+        Transcript.add(BigDecimal.valueOf(Long.MIN_VALUE).multiply(BigDecimal.valueOf(-1)));
+    }
+
+    void text_may_begin_with_a_low_surrogate() {
+        Transcript.add((Character.MIN_LOW_SURROGATE + "a").offsetByCodePoints(1, -1));
     }
 }

@@ -16,11 +16,15 @@ import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
 import java.time.temporal.IsoFields;
+import java.time.zone.ZoneOffsetTransition;
+import java.time.zone.ZoneRules;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The JDK's arithmetic and calendar, as far as the engine calls them. */
 final class NumberCases {
@@ -40,29 +44,11 @@ final class NumberCases {
         Double.POSITIVE_INFINITY,
         Double.NEGATIVE_INFINITY
     };
-    private static final List<String> ZONES = List.of(
-            "UTC",
-            "GMT",
-            "Z",
-            "+05:30",
-            "UTC+3",
-            "Etc/GMT+5",
-            "Europe/Berlin",
-            "Europe/London",
-            "Europe/Dublin",
-            "Europe/Kyiv",
-            "America/New_York",
-            "US/Pacific",
-            "America/Sao_Paulo",
-            "Asia/Kolkata",
-            "Asia/Calcutta",
-            "Asia/Kathmandu",
-            "Asia/Tokyo",
-            "Australia/Lord_Howe",
-            "Pacific/Apia",
-            "Africa/Cairo",
-            "Mars/Olympus",
-            "");
+
+    private final List<String> zones = Stream.concat(
+                    ZoneId.getAvailableZoneIds().stream().sorted(),
+                    Stream.of("Z", "+05:30", "UTC+3", "Mars/Olympus", ""))
+            .toList();
 
     private static long integer(Random random) {
         return random.nextInt(6) == 0
@@ -202,10 +188,9 @@ final class NumberCases {
                 () -> new BigInteger(whole.toString(16), 16));
     }
 
-    /** Zones are asked only about past years, on which all versions of their database agree. */
     void dates(Random random) {
-        String zone = ZONES.get(random.nextInt(ZONES.size()));
-        Instant instant = Instant.ofEpochMilli(random.nextLong(1_700_000_000_000L));
+        String zone = zones.get(random.nextInt(zones.size()));
+        Instant instant = Instant.ofEpochMilli(random.nextLong(-3_000_000_000_000L, 3_000_000_000_000L));
         Instant far = Instant.ofEpochMilli(integer(random));
         ChronoUnit unit = ChronoUnit.values()[random.nextInt(2, 14)];
         Supplier<ZonedDateTime> zoned = () -> instant.atZone(ZoneId.of(zone));
@@ -225,5 +210,19 @@ final class NumberCases {
                 utc::getDayOfWeek,
                 utc::getMonth,
                 () -> utc.get(IsoFields.WEEK_OF_WEEK_BASED_YEAR));
+    }
+
+    void every_zone_changes_its_offset_at_the_same_instants() {
+        for (String zone : new TreeSet<>(ZoneId.getAvailableZoneIds())) {
+            ZoneRules rules = ZoneId.of(zone).getRules();
+            StringBuilder changes = new StringBuilder(zone);
+            ZoneOffsetTransition change = rules.nextTransition(Instant.EPOCH);
+            for (;
+                    change != null && change.getDateTimeAfter().getYear() < 2040;
+                    change = rules.nextTransition(change.getInstant())) {
+                changes.append(' ').append(change.toEpochSecond()).append(rules.getOffset(change.getInstant()));
+            }
+            Transcript.add(changes);
+        }
     }
 }
