@@ -1,6 +1,7 @@
 package io.ibid.web.parity;
 
 import io.ibid.web.parity.probe.PortableRandom;
+import io.ibid.web.parity.probe.PortableSignatures;
 import io.ibid.web.parity.probe.Transcript;
 import java.util.List;
 import java.util.function.Predicate;
@@ -40,6 +41,8 @@ final class Recording extends GeneratorAdapter {
         } else if (owner.equals("java/util/Random") && name.equals("<init>")
                 || owner.equals("java/util/Collections") && name.equals("shuffle")) {
             super.visitMethodInsn(opcode, RANDOM, name, descriptor, false);
+        } else if (owner.endsWith("/SimulatedSignatures") && name.equals("signature")) {
+            super.visitMethodInsn(opcode, Type.getInternalName(PortableSignatures.class), name, descriptor, false);
         } else if (owner.endsWith("/query/Coverage") && !name.equals("<init>")) {
             skipCoverage(opcode, descriptor);
         } else if (owner.endsWith("/ProcessorTime") && name.equals("atMost")) {
