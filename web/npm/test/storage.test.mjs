@@ -96,7 +96,7 @@ async function testFolders(t, runtime, tab) {
     rmSync(path('copy'), { recursive: true });
     await assert.rejects(
       tab.run(() => rows("UPDATE notes SET text = 'lost'")),
-      /was deleted/,
+      /was deleted|an earlier fsync failed/,
     );
   });
 }

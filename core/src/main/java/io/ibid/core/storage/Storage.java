@@ -43,6 +43,16 @@ public interface Storage extends AutoCloseable {
      */
     default void erase(List<byte[]> keyPrefixes) {}
 
+    /** The part of a scratch storage into which transactions spill. */
+    default Storage forSpill() {
+        return this;
+    }
+
+    /** Removes all keys without needing space, or returns false. Only a storage that serves spills alone does that. */
+    default boolean tryClear() {
+        return false;
+    }
+
     /** Roughly the bytes that the data takes on disk, or will once it is flushed, without logs; 0 for a storage without files. Any thread. */
     default long sizeBytes() {
         return 0;

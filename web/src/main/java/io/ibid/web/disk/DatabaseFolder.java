@@ -19,7 +19,6 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.EncryptionKey;
-import io.ibid.peer.runtime.folder.ScratchStorage;
 import io.ibid.peer.runtime.folder.SealedBlobs;
 import io.ibid.peer.transport.login.LoginStore;
 import io.ibid.web.engine.Calls;
@@ -87,9 +86,7 @@ public final class DatabaseFolder implements AutoCloseable {
         identity = new StoreIdentity(databaseId, deviceKey.compressedPoint(), files.residence());
         Supplier<StoreOptions> options = () ->
                 new StoreOptions(cipher.forStore(), timers::after, MEMTABLE_BYTES, budget.newStoreAccount(), LOG::warn);
-        VolumeFolder scratchFolder = new VolumeFolder(volume, "scratch/");
-        scratchFolder.clear();
-        scratch = new ScratchStorage(() -> SortedStorage.scratch(scratchFolder, options.get()), scratchFolder::clear);
+        scratch = new VolumeScratch(space, folder -> SortedStorage.scratch(folder, options.get()));
         SortedStorage sorted = SortedStorage.open(new VolumeFolder(volume, STORE), options.get());
         memory = budget.openAccounts();
         durable = Store.cached(sorted, memory);

@@ -48,11 +48,11 @@ final class VolumeSpace implements DiskReserve.Disk {
         this.deleteAttachments = deleteAttachments;
     }
 
-    /** On a nearly full disk, frees the evicted attachments before the next write needs their space. */
+    /** On a nearly full disk, frees what was evicted. The next write may be another eviction, which asks for no space. */
     void onEviction() {
         try {
             if (!volume.reserve(reserveBytes() + Pages.offset(Pages.GROWTH_PAGES))) {
-                deleteAttachments.run();
+                reclaim();
             }
         } catch (IOException e) {
             LOG.warn("Allocating space in {} failed: {}", volume.path, e.getMessage());

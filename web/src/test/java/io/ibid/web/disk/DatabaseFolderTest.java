@@ -134,6 +134,25 @@ class DatabaseFolderTest {
     }
 
     @Test
+    void onlyATransactionMayUseTheReserveAndItGivesAllBack() {
+        try (DatabaseFolder folder = open(files, null, host)) {
+            files.quotaBytes = 0;
+            String value = "x".repeat(140_000);
+            assertFails(ErrorCode.STORE_BACKEND, "the disk is full", () -> put(folder.scratch(), "k", value));
+            Storage spill = folder.scratch().forSpill();
+            for (int i = 0; i < 20; i++) {
+                put(spill, "a" + i, value);
+                put(spill, "b" + i, value);
+                try (Snapshot open = spill.snapshot()) {
+                    assertThat(spill.tryClear()).isFalse();
+                    assertThat(open.get(bytes("a" + i))).hasSize(value.length());
+                }
+                assertThat(spill.tryClear()).isTrue();
+            }
+        }
+    }
+
+    @Test
     void deletedFilesGiveTheirSpaceBackAndLeaveNoBytes() {
         try (DatabaseFolder folder = open(files, null, host)) {
             attach(folder, "large", "secret".repeat(1_000_000));

@@ -71,6 +71,26 @@ class FullDiskTest {
         }
     }
 
+    @Tag("long")
+    @ParameterizedTest
+    @CsvSource({"85", "96"})
+    void aStoreBeyondItsReserveCanBeEmptiedInParts(long megabytes) {
+        ModelFiles files = new ModelFiles();
+        files.quotaBytes = megabytes << 20;
+        try (TestEngine engine = new TestEngine(OPTIONS, files)) {
+            int documents = 2_000 * fill(engine, 2_000, 200);
+            TestCalls.Sent all = execute(engine, "EVICT FROM notes WHERE true", Value.Struct.EMPTY);
+            if (all.fails()) {
+                assertThat(all.error()).contains("the disk is full");
+                for (int left = documents; left > 0; left -= 10_000) {
+                    execute(engine, "EVICT FROM notes WHERE true LIMIT 10000", Value.Struct.EMPTY)
+                            .reply();
+                }
+            }
+            insert(engine, 2_000, 200).reply();
+        }
+    }
+
     private static long storeBytes(TestEngine engine) {
         Value.Struct status =
                 (Value.Struct) engine.page.send("storage.status", "{}").reply();

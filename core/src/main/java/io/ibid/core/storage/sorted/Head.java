@@ -88,6 +88,10 @@ final class Head {
         snapshot.release();
     }
 
+    synchronized boolean hasSnapshots() {
+        return !snapshots.isEmpty();
+    }
+
     synchronized void closeSnapshots() {
         new ArrayList<>(snapshots).forEach(this::close);
     }

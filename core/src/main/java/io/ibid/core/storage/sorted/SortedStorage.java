@@ -352,6 +352,10 @@ public final class SortedStorage implements Storage {
         return log == null ? 0 : log.syncs() + syncsWithoutJournal.get();
     }
 
+    public boolean hasSnapshots() {
+        return head.hasSnapshots();
+    }
+
     @Override
     public void closeSnapshots() {
         head.closeSnapshots();

@@ -31,7 +31,7 @@ public final class Spill implements AutoCloseable {
 
     /** @param memory how much of a transaction stays in memory */
     public Spill(Storage scratch, WriteMemory memory) {
-        this.scratch = scratch;
+        this.scratch = scratch.forSpill();
         this.memory = memory;
     }
 
@@ -86,6 +86,10 @@ public final class Spill implements AutoCloseable {
             return;
         }
         usedPrefix = null;
+        closeSnapshot();
+        if (scratch.tryClear()) {
+            return;
+        }
         try (Snapshot left = scratch.snapshot();
                 Cursor cursor = left.scan(prefix, Keys.after(prefix), false)) {
             Batch batch = new Batch();

@@ -5,29 +5,23 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.peer.engine.StoreEngine;
 import java.nio.file.Path;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Disposable storage that comes into being at its first use: most databases never stage more than memory takes, and opening a second
  * store would double the time and memory of a start. Any thread.
  */
-public final class ScratchStorage implements Storage {
-    private final Supplier<Storage> create;
-    private final Runnable delete;
+final class ScratchStorage implements Storage {
+    private final Path directory;
+    private final StoreEngine engine;
     private @Nullable Storage storage;
     private boolean closed;
 
     /** Deletes what a killed process has left there. */
     ScratchStorage(Path directory, StoreEngine engine) {
-        this(() -> engine.scratch(directory), () -> FileTree.delete(directory));
-        delete.run();
-    }
-
-    /** @param delete removes the files of the closed storage */
-    public ScratchStorage(Supplier<Storage> create, Runnable delete) {
-        this.create = create;
-        this.delete = delete;
+        this.engine = engine;
+        this.directory = directory;
+        FileTree.delete(directory);
     }
 
     private synchronized Storage storage() {
@@ -36,7 +30,7 @@ public final class ScratchStorage implements Storage {
         }
         Storage opened = storage;
         if (opened == null) {
-            opened = create.get();
+            opened = engine.scratch(directory);
             storage = opened;
         }
         return opened;
@@ -68,7 +62,7 @@ public final class ScratchStorage implements Storage {
         if (storage != null) {
             storage.close();
             storage = null;
-            delete.run();
+            FileTree.delete(directory);
         }
     }
 }
