@@ -1,6 +1,7 @@
 package io.ibid.core.platform;
 
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /** Bytes as pairs of hexadecimal digits, written in lower case. */
 public final class Hex {
@@ -44,5 +45,11 @@ public final class Hex {
             throw new IllegalArgumentException("character " + (at + 1) + " is not a hexadecimal digit");
         }
         return value;
+    }
+
+    /** As Unicode writes it, such as {@code U+00A0}. */
+    public static String formatCodePoint(int codePoint) {
+        String digits = Integer.toHexString(codePoint).toUpperCase(Locale.ROOT);
+        return "U+" + "0".repeat(Math.max(0, 4 - digits.length())) + digits;
     }
 }

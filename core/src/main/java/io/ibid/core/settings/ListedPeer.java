@@ -1,10 +1,10 @@
 package io.ibid.core.settings;
 
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -9,7 +9,6 @@ import io.ibid.core.value.Value;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** {@code system:logs}: the latest lines of this process's log, the oldest first. It is empty if no log files are kept. Any thread. */
 public final class LogCollection implements SystemCollection {
@@ -39,8 +38,13 @@ public final class LogCollection implements SystemCollection {
     }
 
     private static Value.Struct row(int position, String line) {
-        Value.Struct.Builder row =
-                Value.Struct.builder().put("_id", Value.of(String.format(Locale.ROOT, "%06d", position)));
+        Value.Struct.Builder row = Value.Struct.builder()
+                .put(
+                        "_id",
+                        Value.of("0"
+                                        .repeat(Math.max(
+                                                0, 6 - String.valueOf(position).length()))
+                                + position));
         Value.Struct fields = parse(line);
         for (int i = 0; i < fields.size(); i++) {
             row.put(fields.name(i), fields.value(i));

@@ -1,5 +1,6 @@
 package io.ibid.core.query.execution;
 
+import com.google.re2j.Pattern;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.access.Access;
 import io.ibid.core.query.access.AccessChooser;
@@ -173,7 +174,7 @@ public final class Adviser {
 
     private static String statement(IndexShape index) {
         StringBuilder text = new StringBuilder("CREATE INDEX IF NOT EXISTS ");
-        if (index.name().matches("[A-Za-z_][A-Za-z0-9_]*")) {
+        if (Pattern.matches("[A-Za-z_][A-Za-z0-9_]*", index.name())) {
             text.append(index.name());
         } else {
             Notation.name(text, index.name());

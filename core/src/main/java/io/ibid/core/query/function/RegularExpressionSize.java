@@ -1,5 +1,6 @@
 package io.ibid.core.query.function;
 
+import com.google.re2j.Pattern;
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,6 +10,8 @@ import java.util.Deque;
  * multiply: {@code ((a{1000}){1000}){1000}} would be a billion of them out of 24 characters. RE2 for Java does not guard against that.
  */
 final class RegularExpressionSize {
+    private static final Pattern BOUNDS = Pattern.compile("[0-9]{1,9}(,[0-9]{0,9})?");
+    private static final Pattern COMMA = Pattern.compile(",");
 
     private final String expression;
     private int at;
@@ -108,12 +111,12 @@ final class RegularExpressionSize {
     private void repeat() {
         int end = expression.indexOf('}', at);
         String bounds = end < 0 ? "" : expression.substring(at, end);
-        if (!bounds.matches("[0-9]{1,9}(,[0-9]{0,9})?")) {
+        if (!BOUNDS.matches(bounds)) {
             atom(1);
             return;
         }
         long times = 1;
-        for (String bound : bounds.split(",", -1)) {
+        for (String bound : COMMA.split(bounds, -1)) {
             times = bound.isEmpty() ? times + 1 : Math.max(times, Long.parseLong(bound));
         }
         last = Math.min(QueryThreshold.REGEX_INSTRUCTIONS.intValue() + 1, Math.max(last, 1) * times);

@@ -1,5 +1,6 @@
 package io.ibid.core.query.legacy;
 
+import com.google.re2j.Pattern;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.legacy.LegacyToken.Kind;
 import io.ibid.core.query.syntax.Expression;
@@ -9,7 +10,6 @@ import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Parses one condition by recursive descent, into DQL's tree. Confinement: one call. */

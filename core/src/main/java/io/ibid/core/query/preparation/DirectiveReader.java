@@ -1,5 +1,6 @@
 package io.ibid.core.query.preparation;
 
+import com.google.re2j.Pattern;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.NearestName;
 import io.ibid.core.query.data.Warning;
@@ -89,7 +90,9 @@ public final class DirectiveReader {
             throw error(
                     ErrorCode.QUERY_INVALID,
                     "the directive is not JSON: "
-                            + String.valueOf(malformed.getMessage()).replaceFirst("^Not JSON: ", ""));
+                            + Pattern.compile("^Not JSON: ")
+                                    .matcher(String.valueOf(malformed.getMessage()))
+                                    .replaceFirst(""));
         }
         if (!(value instanceof Value.Struct struct)) {
             throw error(ErrorCode.QUERY_INVALID, "a directive must be a JSON object");

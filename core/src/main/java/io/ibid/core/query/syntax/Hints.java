@@ -1,5 +1,6 @@
 package io.ibid.core.query.syntax;
 
+import com.google.re2j.Pattern;
 import io.ibid.core.error.NearestName;
 import java.util.Arrays;
 import java.util.List;
@@ -42,7 +43,7 @@ final class Hints {
         if (expected.equals("a statement")) {
             return NearestName.typo(found, STATEMENTS);
         }
-        List<String> words = Arrays.stream(expected.split(", | or "))
+        List<String> words = Arrays.stream(Pattern.compile(", | or ").split(expected))
                 .filter(it -> it.length() > 2 && it.equals(it.toUpperCase(Locale.ROOT)))
                 .toList();
         return words.isEmpty() ? "" : NearestName.typo(found, words);

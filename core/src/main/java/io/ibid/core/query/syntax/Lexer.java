@@ -2,6 +2,7 @@ package io.ibid.core.query.syntax;
 
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 
+import io.ibid.core.platform.Hex;
 import io.ibid.core.threshold.QueryThreshold;
 
 /**
@@ -316,7 +317,7 @@ final class Lexer {
                 && !Character.isSpaceChar(codePoint)
                 && Character.getType(codePoint) != Character.FORMAT
                 && Character.getType(codePoint) != Character.SURROGATE;
-        String shown = visible ? Character.toString(codePoint) : "U+%04X".formatted(codePoint);
+        String shown = visible ? Character.toString(codePoint) : Hex.formatCodePoint(codePoint);
         throw error("unexpected character " + shown + Hints.character(codePoint), at);
     }
 

@@ -2,6 +2,7 @@ package io.ibid.core.query.syntax;
 
 import static io.ibid.core.error.ErrorCode.QUERY_INVALID;
 
+import io.ibid.core.platform.Hex;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.value.Value;
 import java.math.BigInteger;
@@ -81,7 +82,7 @@ final class Literals {
                 if (!Character.isHighSurrogate(c)
                         || i + 1 == content.length()
                         || !Character.isLowSurrogate(content.charAt(i + 1))) {
-                    throw error("lone surrogate U+%04X in text".formatted((int) c), start);
+                    throw error("lone surrogate " + Hex.formatCodePoint(c) + " in text", start);
                 }
                 i++;
             }

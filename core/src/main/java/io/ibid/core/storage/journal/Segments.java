@@ -1,5 +1,6 @@
 package io.ibid.core.storage.journal;
 
+import com.google.re2j.Pattern;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.journal.Journal.Home;
 import io.ibid.core.threshold.DiskThreshold;
@@ -7,7 +8,6 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The files of a journal in flight, which take turns. For whoever writes. */

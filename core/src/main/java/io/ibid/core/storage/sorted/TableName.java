@@ -1,12 +1,12 @@
 package io.ibid.core.storage.sorted;
 
+import com.google.re2j.Matcher;
+import com.google.re2j.Pattern;
 import io.ibid.core.storage.file.Folder;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The name of a table's file.

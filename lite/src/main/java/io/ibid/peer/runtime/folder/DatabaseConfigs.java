@@ -14,25 +14,25 @@ import io.ibid.core.sync.context.SyncConfig;
 import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /** The rules of {@link DatabaseOptions} that need no file system, so that the web engine shares them. */
 public final class DatabaseConfigs {
-    private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
-    private static final Pattern UUID = Pattern.compile("[0-9A-Fa-f]{8}(-[0-9A-Fa-f]{4}){3}-[0-9A-Fa-f]{12}");
+    private static final int ID_MAX_CHARS = 64;
+    private static final String UUID_SHAPE = "00000000-0000-0000-0000-000000000000";
     private static final Set<String> RESERVED = Set.of("api", "_ditto", "docs", "health", "metrics");
 
     private DatabaseConfigs() {}
 
     /** Returns the id as it is stored, or throws {@code validation/invalid}. */
     public static String checkedId(String databaseId) {
-        if (!ID.matcher(databaseId).matches() || RESERVED.contains(databaseId)) {
+        if (!isWellFormed(databaseId) || RESERVED.contains(databaseId)) {
             throw new IbidException(
                     ErrorCode.VALIDATION,
                     "invalid database id \"" + databaseId + "\": use 1 to 64 letters, digits, _ and -, and none of "
                             + String.join(", ", new TreeSet<>(RESERVED)));
         }
-        return UUID.matcher(databaseId).matches() ? databaseId.toLowerCase(Locale.ROOT) : databaseId;
+        return isUuid(databaseId) ? databaseId.toLowerCase(Locale.ROOT) : databaseId;
     }
 
     /** What the core is opened with. */
@@ -54,5 +54,19 @@ public final class DatabaseConfigs {
                 isReplicated ? LOG_BATCH_BYTES.cap(unitBytesMax) : unitBytesMax,
                 values.get(Catalogue.TOMBSTONE_TTL_ENABLED) ? values.get(Catalogue.TOMBSTONE_TTL_HOURS) : 0);
         return new DatabaseConfig(identity, initial, sync);
+    }
+
+    private static boolean isWellFormed(String id) {
+        return !id.isEmpty()
+                && id.length() <= ID_MAX_CHARS
+                && id.chars().allMatch(c -> c == '_' || c == '-' || c < 0x80 && Character.isLetterOrDigit(c));
+    }
+
+    private static boolean isUuid(String id) {
+        return id.length() == UUID_SHAPE.length()
+                && IntStream.range(0, id.length())
+                        .allMatch(i -> UUID_SHAPE.charAt(i) == '-'
+                                ? id.charAt(i) == '-'
+                                : Character.digit(id.charAt(i), 16) >= 0);
     }
 }

@@ -8,7 +8,9 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Collections;
 import java.util.Locale;
+import java.util.StringTokenizer;
 
 /** The part of ASN.1's distinguished encoding (X.690) that Ibid's certificates and signatures need. The platform parses certificates. */
 final class Der {
@@ -53,7 +55,7 @@ final class Der {
     }
 
     static byte[] oid(String dotted) {
-        String[] arcs = dotted.split("\\.", -1);
+        String[] arcs = Collections.list(new StringTokenizer(dotted, ".")).toArray(new String[0]);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         out.write(40 * Integer.parseInt(arcs[0]) + Integer.parseInt(arcs[1]));
         for (int i = 2; i < arcs.length; i++) {
