@@ -22,8 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Links, disks and clocks fail while everybody writes: what was acknowledged stays, and all agree afterwards. */
 @Tag("slow")
 class FaultsTest {
-    private static final long SEED =
-            Long.getLong("ibid.seed", Boolean.getBoolean("ibid.long") ? new SplittableRandom().nextLong() : 1);
+    private static final long SEED = Long.getLong("ibid.seed", new SplittableRandom().nextLong());
     private static final String THINGS = "things";
     private static final String TURNS = "turns";
     /** Longer than a link may be silent. */
