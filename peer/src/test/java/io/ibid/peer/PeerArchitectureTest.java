@@ -31,7 +31,7 @@ class PeerArchitectureTest {
             JavaClass.Predicates.belongToAnyOf(DittoRadio.class, DittoByteStream.class);
 
     private static final JavaClasses IBID = new ClassFileImporter()
-            .withImportOption(location -> !location.contains("/test-classes/"))
+            .withImportOption(location -> !location.contains("/test-classes/") && !location.contains("/testkit/"))
             .importPackages("io.ibid");
 
     @Test
