@@ -38,13 +38,9 @@ public final class LogCollection implements SystemCollection {
     }
 
     private static Value.Struct row(int position, String line) {
-        Value.Struct.Builder row = Value.Struct.builder()
-                .put(
-                        "_id",
-                        Value.of("0"
-                                        .repeat(Math.max(
-                                                0, 6 - String.valueOf(position).length()))
-                                + position));
+        String digits = String.valueOf(position);
+        String id = "0".repeat(Math.max(0, 6 - digits.length())) + digits;
+        Value.Struct.Builder row = Value.Struct.builder().put("_id", Value.of(id));
         Value.Struct fields = parse(line);
         for (int i = 0; i < fields.size(); i++) {
             row.put(fields.name(i), fields.value(i));

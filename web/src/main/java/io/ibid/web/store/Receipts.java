@@ -172,8 +172,7 @@ final class Receipts {
                 stored.add(key);
             }
         });
-        unsaved =
-                new HashMap<>(); // a cleared map would keep the capacity of the largest burst, and every commit scans
-                                 // it
+        // A cleared map would keep the capacity of the largest burst, and every commit scans it.
+        unsaved = new HashMap<>();
     }
 }
