@@ -8,6 +8,9 @@ export interface Watch {
   cancel(): void;
 }
 
+/** Makes the arguments of a call each time that it is sent. `isRetry` is whether an earlier copy may have reached a leader. */
+export type FreshArguments = (isRetry: boolean) => object;
+
 /**
  * The calls of one `Ditto` to the engine, which runs in a worker of this tab or of another.
  *
@@ -18,14 +21,11 @@ export interface Connection {
   /**
    * Makes a call with one reply, before which `onPart` may get events. A new leader gets an unanswered request again, with the same client and id.
    */
-  request<T>(method: string, args?: object, onPart?: (part: never) => void): Promise<T>;
-  /**
-   * Makes a call with events. A new leader gets it again, with fresh arguments if they are a function. An error ends it. Throws if the connection
-   * is closed.
-   */
+  request<T>(method: string, args?: object | FreshArguments, onPart?: (part: never) => void): Promise<T>;
+  /** Makes a call with events. A new leader gets it again. An error ends it. Throws if the connection is closed. */
   watch<T>(
     method: string,
-    args: object | (() => object),
+    args: object | FreshArguments,
     onEvent: (event: T) => void,
     onError: (error: DittoError) => void,
   ): Watch;

@@ -1,4 +1,5 @@
 import { decode, encode } from '../cbor.ts';
+import type { FreshArguments } from '../connection.ts';
 import { asDittoError, DittoError, engineError } from '../errors.ts';
 import { callHandler } from '../logger.ts';
 import { ACK_BYTES, type Answer, batching, type Command, type Commands, type Failure, sizeOf } from '../protocol.ts';
@@ -13,10 +14,11 @@ interface Call {
   readonly isRequest: boolean;
   readonly method: string;
   readonly args: Uint8Array;
-  readonly freshArgs: (() => object) | undefined;
+  readonly freshArgs: FreshArguments | undefined;
   readonly onEvent: (value: never) => void;
   readonly onValue: (value: never) => void;
   readonly onError: (error: DittoError) => void;
+  wasSent: boolean;
   crashes: number;
 }
 
@@ -61,15 +63,16 @@ export class PendingCalls {
     onError: Call['onError'],
     onEvent = onValue,
   ): number {
-    const freshArgs = typeof args === 'function' ? (args as () => object) : undefined;
+    const freshArgs = typeof args === 'function' ? (args as FreshArguments) : undefined;
     const call = {
       isRequest: kind === 'request',
       method,
-      args: encode(freshArgs?.() ?? args),
+      args: encode(freshArgs?.(false) ?? args),
       freshArgs,
       onEvent,
       onValue,
       onError,
+      wasSent: this.#session !== undefined,
       crashes: 0,
     };
     if (this.#calls.size >= MAX_CALLS || this.#bytes >= MAX_BYTES) {
@@ -96,8 +99,10 @@ export class PendingCalls {
   attach(session: string, post: (message: Commands) => void): void {
     const send = batching<Command>((commands) => post({ type: 'commands', session, commands }));
     this.#session = { send, unacknowledged: 0 };
-    for (const [id, { method, args, freshArgs }] of this.#calls) {
-      send({ type: 'call', id, method, args: freshArgs ? encode(freshArgs()) : args });
+    for (const [id, call] of this.#calls) {
+      const args = call.freshArgs ? encode(call.freshArgs(call.wasSent)) : call.args;
+      call.wasSent = true;
+      send({ type: 'call', id, method: call.method, args });
     }
   }
 

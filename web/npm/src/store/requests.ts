@@ -23,7 +23,8 @@ export class WriteRequests {
   send<T>(method: string, args: object, onPart?: (part: Part) => void): Promise<T> {
     const sequence = this.#next++;
     this.#unanswered.add(sequence);
-    const reply = this.#connection.request<T>(method, { ...args, sequence, settled: this.#settled }, onPart);
+    const request = { ...args, sequence, settled: this.#settled, sentAt: Date.now() };
+    const reply = this.#connection.request<T>(method, (isRetry) => ({ ...request, isRetry }), onPart);
     const onAnswer = () => this.#onAnswer(sequence);
     reply.then(onAnswer, onAnswer);
     return reply;

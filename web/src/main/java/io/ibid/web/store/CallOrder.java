@@ -54,7 +54,7 @@ final class CallOrder {
 
     /** A read from inside a transaction's callback does not queue, because the writes before it may wait for that transaction. */
     void read(Call call, Runnable read) {
-        if (call.flag("isNested") || !clients.containsKey(call.client())) {
+        if (call.flag("isNested") || !hasCalls(call.client())) {
             read.run();
         } else {
             submit(call, Access.READ, finished -> {
@@ -62,6 +62,10 @@ final class CallOrder {
                 finished.run();
             });
         }
+    }
+
+    boolean hasCalls(String client) {
+        return clients.containsKey(client);
     }
 
     /** Runs the client's waiting reads ahead of its writes. */

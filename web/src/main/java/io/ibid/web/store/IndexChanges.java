@@ -8,6 +8,7 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.statement.StatementRun;
+import io.ibid.web.engine.Call;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -27,11 +28,11 @@ final class IndexChanges implements Schema {
 
     private final Database database;
     private final Writes writes;
-    private final Receipts.Key request;
+    private final Call request;
     private final Queue<Step> steps = new ArrayDeque<>();
     private final Map<Step, Throwable> failures = new HashMap<>();
 
-    IndexChanges(Database database, Writes writes, Receipts.Key request) {
+    IndexChanges(Database database, Writes writes, Call request) {
         this.database = database;
         this.writes = writes;
         this.request = request;
@@ -74,6 +75,11 @@ final class IndexChanges implements Schema {
         if (exists == (step.shape() == null)) {
             writes.receipts().put(request, Value.Struct.EMPTY.with("commit", Value.of(head.commitId())));
         }
+    }
+
+    /** Whether a receipt is that of a statement that has begun, and may not have ended. */
+    static boolean isIntent(Value.Struct receipt) {
+        return receipt.indexOf("commit") >= 0;
     }
 
     private void apply(Step step, boolean isLenient, Consumer<@Nullable Throwable> done) {

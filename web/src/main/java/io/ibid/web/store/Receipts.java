@@ -11,12 +11,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,26 +26,33 @@ import org.jspecify.annotations.Nullable;
  * in the batch of its write. A write that fails or changes nothing has no batch, and may run again until its client commits another. So its
  * receipt is stored with that one.
  *
- * <p>A page that dies settles nothing. Only the latest {@value #CLIENTS_WITH_REPLIES} clients therefore keep their replies. An earlier one
- * keeps a mark that fails its retries, until there are {@value #CLIENTS_MAX}.
+ * <p>A page that dies settles nothing, and cannot be told from a frozen one. So old receipts expire, and leave a <i>horizon</i>: the latest
+ * {@code sentAt} of their requests. A retry without a receipt runs only if it is beyond the horizon. All copies of a request have the same
+ * {@code sentAt}, so this is safe with any clock.
  */
 final class Receipts {
     static final String NAMESPACE = "web.receipts";
-    static final int CLIENTS_WITH_REPLIES = 64;
-    static final int CLIENTS_MAX = 1024;
+    private static final String HORIZON = "horizon";
+
+    /** The receipts of this many clients, which have written last, never expire. */
+    private static final int LATEST_CLIENTS = 64;
+
+    /** The space for the receipts of all other clients. */
+    private static final int OLDER_BYTES_MAX = 512 << 10;
+
+    /** About the size of an entry without its reply. */
+    private static final int ENTRY_BYTES = 64;
 
     /** Of a larger reply only the commit is kept. */
     static final int REPLY_BYTES_MAX = 256 << 10;
 
-    /** Stands for all requests up to its own. */
-    private static final Value.Struct EXPIRED = Replies.of(
-                    new IbidException(
-                            ErrorCode.QUERY_EXECUTION,
-                            "This tab was suspended for so long that it is unknown whether the write was applied. It was not repeated"))
-            .with("isExpired", Value.TRUE);
+    private static final Value.Struct UNKNOWN_OUTCOME = Replies.of(
+            new IbidException(
+                    ErrorCode.QUERY_EXECUTION,
+                    "This tab was suspended for so long that it is unknown whether the write was applied. It was not repeated"));
 
     /** Names a request. One without a number of its own goes by the id of its call. */
-    record Key(String client, long sequence) {
+    private record Key(String client, long sequence) {
         static Key of(Call call) {
             return new Key(
                     call.client(),
@@ -58,28 +64,49 @@ final class Receipts {
             return new Key(name.substring(0, slash), Long.parseLong(name.substring(slash + 1)));
         }
 
-        SidePut put(@Nullable Value reply) {
-            return LocalStateTable.put(NAMESPACE, client + "/" + sequence, reply);
+        String name() {
+            return client + "/" + sequence;
         }
     }
 
-    /** In the order of their last writes. */
-    private final Map<String, TreeMap<Long, Value.Struct>> clients = new LinkedHashMap<>();
+    /** Stored as {@code [sentAt, reply]}. A bare reply counts as the oldest. */
+    private record Receipt(long sentAt, Value.Struct reply) {
+        static Receipt decode(Value stored) {
+            return stored instanceof Value.Array pair
+                    ? new Receipt(((Value.Int) pair.elements().get(0)).value(), (Value.Struct)
+                            pair.elements().get(1))
+                    : new Receipt(0, (Value.Struct) stored);
+        }
 
-    private final Set<Key> stored = new HashSet<>();
+        Value encode() {
+            return new Value.Array(List.of(Value.of(sentAt), reply));
+        }
+    }
+
+    private final Map<String, TreeMap<Long, Receipt>> clients = new HashMap<>();
+
+    /** A copy of a settled request may still be queued from an earlier session of its client, and must not run. */
+    private final Map<String, Long> settledBelow = new HashMap<>();
+
+    private long horizon = Long.MIN_VALUE;
+
+    /** The names in the table. */
+    private final Set<String> stored;
 
     /** What the table lacks. A null value is a removal. */
-    private Map<Key, Value.@Nullable Struct> unsaved = new HashMap<>();
+    private Map<String, @Nullable Value> unsaved = new HashMap<>();
 
     /** @param table the stored entries of {@link #NAMESPACE} */
     Receipts(Map<String, Value> table) {
-        List<Map.Entry<String, Value>> entries = new ArrayList<>(table.entrySet());
-        entries.sort(Comparator.comparingLong(entry -> commitOf((Value.Struct) entry.getValue())));
-        for (Map.Entry<String, Value> entry : entries) {
-            Key key = Key.parse(entry.getKey());
-            moveToEnd(key.client()).put(key.sequence(), (Value.Struct) entry.getValue());
-            stored.add(key);
-        }
+        stored = new HashSet<>(table.keySet());
+        table.forEach((name, value) -> {
+            if (name.equals(HORIZON)) {
+                horizon = ((Value.Int) value).value();
+            } else {
+                add(Key.parse(name), Receipt.decode(value));
+            }
+        });
+        expire();
     }
 
     /** The commit that must be durable before the reply may be sent. */
@@ -87,71 +114,97 @@ final class Receipts {
         return reply.get("commit") instanceof Value.Int commit ? commit.value() : 0;
     }
 
-    /** The reply to an earlier copy of the request, or null. */
-    Value.@Nullable Struct find(Key key) {
-        TreeMap<Long, Value.Struct> replies = clients.get(key.client());
-        Map.Entry<Long, Value.Struct> next = replies == null ? null : replies.ceilingEntry(key.sequence());
-        return next != null && (next.getKey() == key.sequence() || isExpired(next.getValue())) ? next.getValue() : null;
+    private static long sentAt(Call request) {
+        return request.arguments().get("sentAt") instanceof Value.Int time ? time.value() : 0;
     }
 
-    private static boolean isExpired(Value.Struct reply) {
-        return reply.indexOf("isExpired") >= 0;
+    /** The reply to a request of which an earlier copy has run or may have. Null if none has. */
+    Value.@Nullable Struct find(Call request) {
+        Key key = Key.of(request);
+        TreeMap<Long, Receipt> receipts = clients.get(key.client());
+        Receipt receipt = receipts == null ? null : receipts.get(key.sequence());
+        if (receipt != null) {
+            return receipt.reply();
+        }
+        boolean isSettled = key.sequence() < settledBelow.getOrDefault(key.client(), 0L);
+        boolean mayHaveExpired = request.flag("isRetry") && sentAt(request) <= horizon;
+        return isSettled || mayHaveExpired ? UNKNOWN_OUTCOME : null;
     }
 
     /** Adds or replaces a receipt, which is among the {@link #unsavedPuts} from now on. */
-    void put(Key key, Value.Struct reply) {
-        boolean isNewClient = !clients.containsKey(key.client());
+    void put(Call request, Value.Struct reply) {
         Value.Struct kept = Cbor.length(reply) <= REPLY_BYTES_MAX || reply.indexOf("rows") < 0
                 ? reply
-                : Value.Struct.EMPTY.with("commit", reply.get("commit"));
-        moveToEnd(key.client()).put(key.sequence(), kept);
-        unsaved.put(key, kept);
-        if (isNewClient) {
-            expireOldClients();
-        }
+                : Value.Struct.EMPTY.with("commit", Value.of(commitOf(reply)));
+        Key key = Key.of(request);
+        Receipt receipt = new Receipt(sentAt(request), kept);
+        add(key, receipt);
+        unsaved.put(key.name(), receipt.encode());
     }
 
-    private TreeMap<Long, Value.Struct> moveToEnd(String client) {
-        TreeMap<Long, Value.Struct> known = clients.remove(client);
-        TreeMap<Long, Value.Struct> replies = known == null ? new TreeMap<>() : known;
-        clients.put(client, replies);
-        return replies;
+    private void add(Key key, Receipt receipt) {
+        clients.computeIfAbsent(key.client(), client -> new TreeMap<>()).put(key.sequence(), receipt);
     }
 
-    private void expireOldClients() {
-        List<String> oldestFirst = new ArrayList<>(clients.keySet());
-        for (int i = 0; i < oldestFirst.size() - CLIENTS_WITH_REPLIES; i++) {
-            String client = oldestFirst.get(i);
-            TreeMap<Long, Value.Struct> replies = Objects.requireNonNull(clients.get(client));
-            long last = replies.lastKey();
-            Value.Struct reply = replies.lastEntry().getValue();
-            if (i < oldestFirst.size() - CLIENTS_MAX) {
-                settle(client, last + 1);
-            } else if (!isExpired(reply)) {
-                Value.Struct mark = EXPIRED.with("commit", Value.of(commitOf(reply)));
-                settle(client, last);
-                replies.put(last, mark);
-                unsaved.put(new Key(client, last), mark);
-            }
-        }
-    }
-
-    /** Drops the client's receipts below a sequence number. */
+    /** The client has its replies below a sequence number. */
     void settle(String client, long below) {
-        TreeMap<Long, Value.Struct> replies = clients.get(client);
-        if (replies == null) {
+        settledBelow.merge(client, below, Math::max);
+        remove(client, below);
+    }
+
+    /** Bounds what the clients that have gone leave behind. */
+    void trim(Predicate<String> hasQueuedCalls) {
+        settledBelow.keySet().removeIf(hasQueuedCalls.negate());
+        expire();
+    }
+
+    private record Usage(String client, long lastSentAt, long bytes) {
+        static Usage of(String client, Iterable<Receipt> receipts) {
+            long lastSentAt = Long.MIN_VALUE;
+            long bytes = 0;
+            for (Receipt receipt : receipts) {
+                lastSentAt = Math.max(lastSentAt, receipt.sentAt());
+                bytes += ENTRY_BYTES + Cbor.length(receipt.reply());
+            }
+            return new Usage(client, lastSentAt, bytes);
+        }
+    }
+
+    private void expire() {
+        if (clients.size() <= LATEST_CLIENTS) {
             return;
         }
-        while (!replies.isEmpty() && replies.firstKey() < below) {
-            Key key = new Key(client, replies.firstKey());
-            replies.remove(key.sequence());
-            if (stored.contains(key)) {
-                unsaved.put(key, null);
+        List<Usage> latestFirst = new ArrayList<>();
+        clients.forEach((client, receipts) -> latestFirst.add(Usage.of(client, receipts.values())));
+        latestFirst.sort(Comparator.comparingLong(Usage::lastSentAt).reversed());
+        long freeBytes = OLDER_BYTES_MAX;
+        for (Usage older : latestFirst.subList(LATEST_CLIENTS, latestFirst.size())) {
+            if (older.bytes() <= freeBytes) {
+                freeBytes -= older.bytes();
             } else {
-                unsaved.remove(key);
+                horizon = Math.max(horizon, older.lastSentAt());
+                unsaved.put(HORIZON, Value.of(horizon));
+                remove(older.client(), Long.MAX_VALUE);
             }
         }
-        if (replies.isEmpty()) {
+    }
+
+    private void remove(String client, long below) {
+        TreeMap<Long, Receipt> receipts = clients.get(client);
+        if (receipts == null) {
+            return;
+        }
+        while (!receipts.isEmpty() && receipts.firstKey() < below) {
+            Key key = new Key(client, receipts.firstKey());
+            receipts.remove(key.sequence());
+            String name = key.name();
+            if (stored.contains(name)) {
+                unsaved.put(name, null);
+            } else {
+                unsaved.remove(name);
+            }
+        }
+        if (receipts.isEmpty()) {
             clients.remove(client);
         }
     }
@@ -159,17 +212,17 @@ final class Receipts {
     /** The writes that bring the table up to date. */
     List<SidePut> unsavedPuts() {
         List<SidePut> puts = new ArrayList<>();
-        unsaved.forEach((key, reply) -> puts.add(key.put(reply)));
+        unsaved.forEach((name, value) -> puts.add(LocalStateTable.put(NAMESPACE, name, value)));
         return puts;
     }
 
     /** The {@link #unsavedPuts} were written, and nothing has changed since. */
     void onSaved() {
-        unsaved.forEach((key, reply) -> {
-            if (reply == null) {
-                stored.remove(key);
+        unsaved.forEach((name, value) -> {
+            if (value == null) {
+                stored.remove(name);
             } else {
-                stored.add(key);
+                stored.add(name);
             }
         });
         // A cleared map would keep the capacity of the largest burst, and every commit scans it.

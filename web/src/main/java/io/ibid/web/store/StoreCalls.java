@@ -59,7 +59,10 @@ public final class StoreCalls {
         calls.register("transaction.execute", transactions::execute);
         calls.register("transaction.commit", transactions::commit);
         calls.register("transaction.rollback", transactions::rollBack);
-        calls.onDisconnect(client -> transactions.rollBackAllOf(client::equals));
+        calls.onDisconnect(client -> {
+            transactions.rollBackAllOf(client::equals);
+            writes.receipts().trim(order::hasCalls);
+        });
     }
 
     /** For the engine's own statements. */
@@ -134,9 +137,16 @@ public final class StoreCalls {
             return;
         }
         order.submit(call, CallOrder.Access.EXCLUSIVE, finished -> {
+            Value.Struct earlier = writes.receipts().find(call);
+            if (earlier != null && !IndexChanges.isIntent(earlier)) {
+                run.finish();
+                Replies.send(call, earlier);
+                finished.run();
+                return;
+            }
             try {
-                new IndexChanges(database, writes, Receipts.Key.of(call)).run(run, result -> {
-                    answer(call, run, () -> run.finish(result.get(), 0));
+                new IndexChanges(database, writes, call).run(run, result -> {
+                    writes.answer(call, replyOf(call, run, result));
                     finished.run();
                 });
             } catch (RuntimeException | Error e) {
@@ -144,5 +154,17 @@ public final class StoreCalls {
                 throw e;
             }
         });
+    }
+
+    private Value.Struct replyOf(Call call, StatementRun run, Supplier<Result> outcome) {
+        try (Result result = outcome.get()) {
+            Value.Struct reply = Replies.of(result);
+            warnings.tell(call.text("query"), result.warnings());
+            run.finish();
+            return reply;
+        } catch (RuntimeException | Error e) {
+            run.fail(e);
+            return Replies.of(e);
+        }
     }
 }

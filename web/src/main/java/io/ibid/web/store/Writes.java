@@ -49,7 +49,7 @@ final class Writes {
      * @param ended gets the failure, or null
      */
     void submit(Call call, Function<Head, Prepared> decide, Consumer<@Nullable Throwable> ended) {
-        Value.Struct earlier = receipts().find(Receipts.Key.of(call));
+        Value.Struct earlier = receipts().find(call);
         if (earlier != null && isDurable(Receipts.commitOf(earlier))) {
             // This needs no lock, which a database with a failed disk would refuse.
             Replies.send(call, earlier);
@@ -75,12 +75,23 @@ final class Writes {
     /** The client has its replies, and no further write that would remove their receipts. */
     void settle(Call call) {
         dropSettled(call);
+        saveReceipts();
+        call.reply(Value.NULL);
+    }
+
+    /** Answers a call that has had its effect outside a commit, and keeps the reply for a retry. */
+    void answer(Call call, Value.Struct reply) {
+        receipts().put(call, reply);
+        saveReceipts();
+        Replies.send(call, reply);
+    }
+
+    private void saveReceipts() {
         save(head -> {}, failure -> {
             if (failure != null) {
-                LOG.debug("Removing receipts failed, and the next write retries: {}", failure.getMessage());
+                LOG.debug("Saving receipts failed, and the next write retries: {}", failure.getMessage());
             }
         });
-        call.reply(Value.NULL);
     }
 
     private void dropSettled(Call call) {
@@ -127,7 +138,6 @@ final class Writes {
     /** One copy of a call, from its decision to its reply. */
     private final class Attempt {
         private final Call call;
-        private final Receipts.Key key;
         private final Function<Head, Prepared> decide;
         private final Consumer<@Nullable Throwable> ended;
         private final Saving saving = new Saving();
@@ -136,23 +146,20 @@ final class Writes {
 
         Attempt(Call call, Function<Head, Prepared> decide, Consumer<@Nullable Throwable> ended) {
             this.call = call;
-            this.key = Receipts.Key.of(call);
             this.decide = decide;
             this.ended = ended;
         }
 
         Change decide(Head head) {
-            reply = receipts().find(key);
+            reply = receipts().find(call);
             if (reply != null) {
                 return Change.NOTHING;
             }
             hasRun = true;
             Prepared prepared = decide.apply(head);
-            reply = prepared.reply()
-                    .with(
-                            "commit",
-                            Value.of(head.commitId() + (prepared.change().makesCommit() ? 1 : 0)));
-            receipts().put(key, reply);
+            long commitId = head.commitId() + (prepared.change().makesCommit() ? 1 : 0);
+            reply = prepared.reply().with("commit", Value.of(commitId));
+            receipts().put(call, reply);
             if (!(prepared.change() instanceof Change.Local local)) {
                 return prepared.change();
             }
@@ -163,8 +170,8 @@ final class Writes {
 
         void onDone(Decided decided) {
             if (decided instanceof Decided.Failed(Throwable cause)) {
-                if (hasRun || receipts().find(key) == null) {
-                    receipts().put(key, Replies.of(cause));
+                if (hasRun || receipts().find(call) == null) {
+                    receipts().put(call, Replies.of(cause));
                 }
                 call.fail(cause);
                 ended.accept(cause);

@@ -2,10 +2,17 @@ package io.ibid.web.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.store.image.LocalStateTable;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import io.ibid.web.engine.TestCalls.Sent;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -142,21 +149,113 @@ class ReceiptsTest {
         assertThat(Tabs.n(tabs.execute(READ))).isEqualTo(2);
     }
 
+    /** The fixture has a line for each stored entry: its name, and its CBOR in hex. */
     @Test
-    void the_receipts_of_dead_pages_are_bounded_and_an_expired_one_is_not_run_again() {
-        tabs.execute(INSERT).reply();
+    void the_stored_receipts_of_format_1_answer_their_retries() throws IOException {
+        List<SidePut> puts = Files.readAllLines(Path.of("src/test/resources/receipts-1.txt")).stream()
+                .map(line -> line.split(" "))
+                .map(entry -> LocalStateTable.put(
+                        "web.receipts", entry[0], Cbor.decode(HexFormat.of().parseHex(entry[1]))))
+                .toList();
+        tabs.leader.engine.database().writer().submit(head -> head.localState(puts), decided -> {});
+        tabs.leader.host.settle();
+        tabs.cutPower(1);
+
+        assertThat(Tabs.n(retry(1, 101, INSERT))).isEqualTo(7);
+        assertThat(retry(2, 102, INSERT).error()).contains("query/evaluation", "Identifier conflict");
+        assertThat(retry(3, 103, INSERT).reply()).isEqualTo(Value.Struct.EMPTY.with("commit", Value.of(2)));
+        assertThat(retry(4, 104, "DROP INDEX i ON c").fails()).isFalse();
+        assertThat(retry(5, 100, INSERT).error()).contains("It was not repeated");
+        assertThat(retry(6, 101, INSERT).fails()).isFalse();
+    }
+
+    private Sent retry(long sequence, long sentAt, String text) {
+        Value.Struct request =
+                Tabs.query(text).with("sequence", Value.of(sequence)).with("sentAt", Value.of(sentAt));
+        return tabs.send("a", "store.execute", request.with("isRetry", Value.TRUE));
+    }
+
+    /** Pages that write once each, and die with their leader before they settle. */
+    private List<Sent> writeAndDie(int pages, String statement) {
         List<Sent> calls = new ArrayList<>();
-        for (int i = 0; i < Receipts.CLIENTS_MAX; i++) {
-            calls.add(tabs.execute("page" + i, INCREMENT));
+        for (int i = 0; i < pages; i++) {
+            calls.add(tabs.execute("%024d".formatted(i), statement));
         }
         calls.getLast().reply();
         tabs.cutPower(1);
-        assertThat(stored()).hasSize(Receipts.CLIENTS_MAX).doesNotContain("a/1");
-        int oldestKept = calls.size() - Receipts.CLIENTS_WITH_REPLIES;
-        assertThat(tabs.resend(calls.get(oldestKept)).reply())
-                .isEqualTo(calls.get(oldestKept).reply());
-        assertThat(tabs.resend(calls.get(oldestKept - 1)).error()).contains("It was not repeated");
-        assertThat(Tabs.n(tabs.execute(READ))).isEqualTo(calls.size());
+        return calls;
+    }
+
+    @Test
+    void a_frozen_tab_gets_its_reply_after_thousands_of_dead_pages() {
+        tabs.execute(INSERT).reply();
+        Sent frozen = tabs.execute(INCREMENT);
+        writeAndDie(3000, INCREMENT);
+        assertThat(tabs.resend(frozen).reply()).isEqualTo(frozen.reply());
+        assertThat(Tabs.n(tabs.execute(READ))).isEqualTo(3001);
+    }
+
+    @Test
+    void a_write_whose_receipt_has_expired_is_not_run_again_and_other_writes_run() {
+        tabs.execute(INSERT).reply();
+        List<Sent> calls = writeAndDie(1100, INCREMENT + " RETURNING '" + "x".repeat(1000) + "' AS padding");
+        Value.Struct afterClockWasSetBack = Tabs.query(INCREMENT).with("sentAt", Value.of(-1));
+        tabs.send("b", "store.execute", afterClockWasSetBack).reply();
+        assertThat(stored().size()).isBetween(500, 600);
+        Sent neverArrived = tabs.execute(INCREMENT);
+        tabs.cutPower(1);
+
+        assertThat(tabs.resend(calls.getFirst()).error()).contains("It was not repeated");
+        assertThat(tabs.resend(calls.getLast()).reply())
+                .isEqualTo(calls.getLast().reply());
+        tabs.resend(neverArrived).reply();
+        assertThat(Tabs.n(tabs.execute(READ))).isEqualTo(calls.size() + 2);
+    }
+
+    @Test
+    void the_latest_clients_keep_receipts_of_any_size() {
+        tabs.execute(INSERT).reply();
+        String large = INCREMENT + " RETURNING '" + "x".repeat(200_000) + "' AS padding";
+        List<Sent> calls = List.of(tabs.execute(large), tabs.execute(large), tabs.execute(large));
+        writeAndDie(63, INCREMENT);
+        assertThat(tabs.resend(calls.getFirst()).fails()).isFalse();
+        tabs.execute("b", INCREMENT).reply();
+        tabs.leader.page.disconnect("b");
+        assertThat(tabs.resend(calls.getLast()).error()).contains("It was not repeated");
+    }
+
+    @Test
+    void a_queued_copy_does_not_run_after_its_receipt_was_settled() {
+        tabs.execute(INSERT).reply();
+        tabs.send("b", "transaction.begin", Value.Struct.EMPTY).reply();
+        Sent write = tabs.execute(INCREMENT);
+        tabs.send("c", "transaction.begin", Value.Struct.EMPTY);
+        tabs.leader.page.disconnect("a");
+        tabs.resend(write);
+        tabs.leader.page.disconnect("b");
+        tabs.leader.page.disconnect("a");
+        tabs.resend(write).reply();
+        tabs.send("a", "store.settle", Value.Struct.EMPTY.with("settled", Value.of(write.id() + 1)))
+                .reply();
+        tabs.leader.page.disconnect("a");
+        tabs.leader.page.disconnect("c");
+        assertThat(Tabs.n(tabs.execute(READ))).isEqualTo(1);
+    }
+
+    @Test
+    void a_repeated_index_statement_does_not_undo_a_later_one_of_another_tab() {
+        Sent failed = tabs.execute("DROP INDEX i ON c");
+        tabs.execute("CREATE INDEX i ON c (n)");
+        Sent strict = tabs.execute("DROP INDEX i ON c");
+        Sent lenient = tabs.execute("DROP INDEX IF EXISTS i ON c");
+        lenient.reply();
+        tabs.execute("b", "CREATE INDEX IF NOT EXISTS i ON c (n)").reply();
+        tabs.cutPower(1);
+        assertThat(tabs.resend(failed).error()).isEqualTo(failed.error());
+        assertThat(tabs.resend(strict).reply()).isEqualTo(strict.reply());
+        assertThat(tabs.resend(lenient).reply()).isEqualTo(lenient.reply());
+        assertThat(Tabs.n(tabs.execute("SELECT COUNT(*) AS n FROM system:indexes")))
+                .isEqualTo(1);
     }
 
     @Test

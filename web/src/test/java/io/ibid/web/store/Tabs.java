@@ -14,13 +14,21 @@ import java.util.Random;
 
 /** The pages of one database, whose leader a test can replace. */
 final class Tabs {
-    private static final Value.Struct OPTIONS = Value.Struct.EMPTY.with("databaseID", Value.of("shop"));
-
     private record Request(String client, String method, Value.Struct arguments) {}
 
     private final List<Request> requests = new ArrayList<>();
+    private final Value.Struct options;
     ModelFiles files = new ModelFiles();
-    TestEngine leader = new TestEngine(OPTIONS, files);
+    TestEngine leader;
+
+    Tabs() {
+        this(Value.Struct.EMPTY);
+    }
+
+    Tabs(Value.Struct systemParameters) {
+        options = Value.Struct.EMPTY.with("databaseID", Value.of("shop")).with("systemParameters", systemParameters);
+        leader = new TestEngine(options, files);
+    }
 
     static Value.Struct query(String text) {
         return Value.Struct.EMPTY.with("query", Value.of(text));
@@ -46,13 +54,19 @@ final class Tabs {
     }
 
     Sent send(String client, String method, Value.Struct arguments) {
-        requests.add(new Request(client, method, arguments));
-        return leader.page.send(client, requests.size(), method, arguments);
+        Value.Struct stamped =
+                arguments.indexOf("sentAt") < 0 ? arguments.with("sentAt", Value.of(requests.size())) : arguments;
+        requests.add(new Request(client, method, stamped));
+        return leader.page.send(client, requests.size(), method, stamped);
     }
 
     Sent resend(Sent call) {
         Request request = requests.get((int) call.id() - 1);
-        return leader.page.send(request.client(), call.id(), request.method(), request.arguments());
+        return leader.page.send(
+                request.client(),
+                call.id(),
+                request.method(),
+                request.arguments().with("isRetry", Value.TRUE));
     }
 
     Sent execute(String text) {
@@ -65,6 +79,6 @@ final class Tabs {
 
     void cutPower(long seed) {
         files = files.afterPowerCut(new Random(seed));
-        leader = new TestEngine(OPTIONS, files);
+        leader = new TestEngine(options, files);
     }
 }
