@@ -67,21 +67,21 @@ export class Store implements QueryExecuting {
     query: string,
     args?: U,
   ): Promise<QueryResult<T>> {
-    const result = this.#execute<T>(query, args);
-    return this.#nesting.isInside ? this.#nesting.resumeInside(result) : result;
+    const isNested = this.#nesting.isInside;
+    const result = this.#execute<T>(query, args, isNested);
+    return isNested ? this.#nesting.resumeInside(result) : result;
   }
 
-  async #execute<T>(query: string, args: DQLQueryArguments | undefined): Promise<QueryResult<T>> {
+  async #execute<T>(query: string, args: DQLQueryArguments | undefined, isNested: boolean): Promise<QueryResult<T>> {
     this.#requireOpen();
     checkQuery(query);
-    const call = { query, args: encodeArguments(args), isNested: this.#nesting.isInside };
+    const call = { query, args: encodeArguments(args), isNested };
     const reader = new ResultReader<T>();
     const onPart = (part: Part) => reader.add(part);
     const reply = SELECT.test(query)
       ? this.#connection.request<Reply>('store.execute', call, onPart)
       : this.#writes.send<Reply>('store.execute', call, onPart);
     const result = reader.takeResult(await reply);
-    // A read inside a transaction must not wait for the write lock.
     await (result.commitID ? contentsRestored(this.#connection) : undefined);
     return result;
   }
@@ -158,12 +158,6 @@ export class Store implements QueryExecuting {
   /** Stores a content durably. Pass the result as an argument of a statement, to put its token into a document. */
   async newAttachment(content: AttachmentSource, metadata?: AttachmentMetadata): Promise<Attachment> {
     this.#requireOpen();
-    if (this.#nesting.isInside) {
-      throw new DittoError(
-        'query/execution',
-        'newAttachment would wait for this transaction. Call it before the transaction',
-      );
-    }
     return createAttachment(this.#connection, content, metadata);
   }
 

@@ -61,7 +61,6 @@ test('attachments in Node', async (t) => {
       ['store/attachment-file-not-found', () => store.newAttachment('.')],
       ['validation/type-mismatch', () => store.newAttachment(7)],
       ['validation/type-mismatch', () => store.newAttachment('1.in', { width: 7 })],
-      ['query/execution', () => store.transaction(() => store.newAttachment('1.in'))],
       [
         'store/attachment-not-found',
         async () => {

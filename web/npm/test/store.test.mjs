@@ -238,11 +238,26 @@ test('a write that a transaction awaits beside itself fails, and an unrelated on
   const deadlocked = store.transaction(async (tx) => {
     await insert('nested', { _id: 'own' }, tx);
     begun.resolve();
+    await new Promise(setImmediate);
     await insert('nested', { _id: 'beside' });
   });
   await begun.promise;
   await Promise.all([insert('nested', { _id: 'unrelated' }), assert.rejects(deadlocked, /transaction\.execute/)]);
   assert.deepEqual(await rows('SELECT * FROM nested'), [{ _id: 'unrelated' }]);
+});
+
+test('a transaction creates, reads and stores attachments', async () => {
+  await store.transaction(async (tx) => {
+    for (const size of [3, 600_000]) {
+      const photo = await store.newAttachment(new Uint8Array(size));
+      assert.equal((await photo.data()).length, size);
+      await insert('photos', { _id: size, photo }, tx);
+    }
+  });
+  assert.equal(await count('photos'), 2);
+  for (const { _id, photo } of await rows('SELECT * FROM photos')) {
+    assert.equal((await (await store.fetchAttachment(photo)).data()).length, _id);
+  }
 });
 
 test('closing finishes the writes and transactions in flight', async (t) => {

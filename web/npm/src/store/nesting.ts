@@ -1,21 +1,36 @@
+import { randomId } from '../protocol.ts';
+
+const MAX_FRAMES = 100;
+
 /**
- * @internal Knows whether the running code is the callback of a read-write transaction. Browsers have no context for async calls, so this
- * covers the callback's start, and its continuation after each statement that it awaits directly.
+ * @internal Knows whether the running code belongs to the callback of a read-write transaction. Browsers have no context for async calls, so
+ * there are two partial signs. A flag covers the callback's start, and its continuation after each statement that it awaits directly. Async
+ * stack traces, which V8 has, cover the code that the callback awaits.
  */
 export class Nesting {
-  #isInside = false;
+  /** The name of the function that awaits each callback. It is computed, so no minifier changes it. */
+  readonly #frame = `transaction_${randomId()}`;
+  #callbacks = 0;
+  #isFlagged = false;
 
   get isInside(): boolean {
-    return this.#isInside;
+    return this.#isFlagged || (this.#callbacks > 0 && stackTrace().includes(this.#frame));
   }
 
-  enter<T>(callback: () => T): T {
-    this.#isInside = true;
-    try {
-      return callback();
-    } finally {
-      this.#isInside = false;
-    }
+  enter<T>(callback: () => T | Promise<T>): Promise<T> {
+    const run = async () => {
+      this.#callbacks++;
+      try {
+        return await callback();
+      } finally {
+        this.#callbacks--;
+      }
+    };
+    Object.defineProperty(run, 'name', { value: this.#frame });
+    this.#isFlagged = true;
+    const outcome = run();
+    this.#isFlagged = false;
+    return outcome;
   }
 
   /** Returns a promise whose reactions run inside. Microtasks run in order, so two of them enclose exactly those. */
@@ -23,16 +38,25 @@ export class Nesting {
     const enclosed =
       <V>(settle: (value: V) => void) =>
       (value: V) => {
-        this.#setLater(true);
+        this.#flagLater(true);
         settle(value);
-        this.#setLater(false);
+        this.#flagLater(false);
       };
     return new Promise((resolve, reject) => promise.then(enclosed(resolve), enclosed(reject)));
   }
 
-  #setLater(isInside: boolean): void {
+  #flagLater(isFlagged: boolean): void {
     queueMicrotask(() => {
-      this.#isInside = isInside;
+      this.#isFlagged = isFlagged;
     });
   }
+}
+
+/** Unlike an assignment, `Reflect.set` does not throw where `Error` is frozen. */
+function stackTrace(): string {
+  const limit = Error.stackTraceLimit;
+  Reflect.set(Error, 'stackTraceLimit', MAX_FRAMES);
+  const error = new Error();
+  Reflect.set(Error, 'stackTraceLimit', limit);
+  return String(error.stack);
 }

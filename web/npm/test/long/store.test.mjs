@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { browsers, launch } from '../support/harness.mjs';
+import { addPhoto, awaitCondition, awaitNames, openNotes, photoHashOnServer } from '../support/notes.mjs';
+import { startServer } from '../support/server.mjs';
 
 async function openTab(runtime) {
   const tab = await runtime.tab();
@@ -59,3 +61,46 @@ for (const name of browsers) {
     });
   });
 }
+
+for (const name of browsers) {
+  test(`${name}: a transaction that awaits a write of the store ends with an error`, async (t) => {
+    const tab = await openTab(await launch(t, name));
+    const [direct, late] = await tab.run(async () => {
+      await store.execute('ALTER SYSTEM SET transaction_idle_timeout_seconds = 20');
+      const write = () => store.execute('INSERT INTO c DOCUMENTS ({})');
+      const failureOf = (before) =>
+        store
+          .transaction(async (tx) => {
+            await before(tx);
+            await write();
+          })
+          .catch((error) => error.code);
+      return [await failureOf((tx) => tx.execute('SELECT * FROM c')), await failureOf(() => fetch('/'))];
+    });
+    assert.equal(direct, 'query/execution');
+    // Firefox has async stack traces only under a debugger.
+    assert.match(late, name === 'firefox' ? /execution|transaction-timeout/ : /execution/);
+  });
+}
+
+test('a transaction fetches one attachment and creates another, which reaches the server', async (t) => {
+  const server = await startServer(t);
+  const runtime = await launch(t, 'node');
+  const [author, editor] = [await runtime.tab(), await runtime.tab()];
+  await openNotes(author, { url: server.url, token: 'ann', directory: 'author' });
+  await awaitCondition(author, 'OK');
+  await addPhoto(author, 'ann', 20_000);
+  await author.run(() => delivered());
+  await openNotes(editor, { url: server.url, token: 'ann', directory: 'editor' });
+  await awaitNames(editor, 'photo');
+  const hash = await editor.run(() =>
+    ditto.store.transaction(async (tx) => {
+      const { items } = await tx.execute('SELECT photo FROM notes');
+      const cropped = (await (await ditto.store.fetchAttachment(items[0].value.photo)).data()).slice(0, 500_000);
+      await tx.execute('UPDATE notes SET photo = :photo', { photo: await ditto.store.newAttachment(cropped) });
+      return [...new Uint8Array(await crypto.subtle.digest('SHA-256', cropped))];
+    }),
+  );
+  await editor.run(() => delivered());
+  assert.deepEqual(await photoHashOnServer(server, 'ann'), hash);
+});

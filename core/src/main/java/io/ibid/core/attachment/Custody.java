@@ -129,7 +129,7 @@ final class Custody {
                 && destinations.mayWrite(document);
         List<SidePut> audits =
                 emptyAudits.stream().map(UndeliveredContents::audit).toList();
-        writer.submit(
+        writer.submitContent(
                 head -> {
                     UndeliveredContents entries =
                             new UndeliveredContents(head.newest().image());

@@ -428,12 +428,12 @@ final class Fetches {
 
     /** Writes down a part of a content, unless all of it has come another way. */
     void save(AttachmentId id, List<SidePut> puts, Consumer<Decided> done) {
-        writer.submit(head -> inventory.content(id) == null ? head.beside(puts) : Change.NOTHING, done);
+        writer.submitContent(head -> inventory.content(id) == null ? head.beside(puts) : Change.NOTHING, done);
     }
 
     /** Reports whether all that was written so far has become durable. */
     void awaitFsync(Consumer<Boolean> done) {
-        writer.submit(head -> Change.NOTHING, decided -> done.accept(!(decided instanceof Decided.Failed)));
+        writer.submitContent(head -> Change.NOTHING, decided -> done.accept(!(decided instanceof Decided.Failed)));
     }
 
     /** The database closes. */

@@ -72,6 +72,9 @@ public final class WritePath implements Writer {
     /** Loop only. */
     private final List<Runnable> recoveryListeners = new ArrayList<>();
 
+    /** Loop only. */
+    private Writer contentWriter = this;
+
     /** Whether a probe is scheduled. Loop only. */
     private boolean isProbing;
 
@@ -107,6 +110,28 @@ public final class WritePath implements Writer {
     @Override
     public void submitShared(Decision decision, Consumer<Decided> done) {
         request(new BackgroundWrite(this, decision, true, done));
+    }
+
+    @Override
+    public void submitContent(Decision decision, Consumer<Decided> done) {
+        contentWriter.submit(decision, done);
+    }
+
+    /** Loop. Passes the writes of contents to a host that runs its transactions on the loop, and so can call {@link #overtake}. */
+    public void routeContentsTo(Writer writer) {
+        contentWriter = writer;
+    }
+
+    /**
+     * Lock holder, on the loop. Performs a write without a commit ahead of the holder's open transaction. That moves the head, so the holder
+     * must have acquired the state that its transaction reads.
+     */
+    public void overtake(Decision decision, Consumer<Decided> done) {
+        Outcome outcome = store.keepingSpill(() -> perform(new BackgroundWrite(this, decision, false, done)));
+        if (outcome instanceof Outcome.Committed) {
+            throw new AssertionError("a commit has overtaken an open transaction");
+        }
+        settle(outcome, done);
     }
 
     /** Any thread. Queues for the write lock. {@link Write#granted} follows, unless an earlier holder runs the decision. */

@@ -189,6 +189,17 @@ public final class Store implements AutoCloseable {
         return unfinished.get();
     }
 
+    /** Runs writes that do not end the open transaction, which therefore keeps what it has spilled. Holder of the write lock. */
+    public <T> T keepingSpill(Supplier<T> writes) {
+        Spill kept = spill;
+        spill = null;
+        try {
+            return writes.get();
+        } finally {
+            spill = kept;
+        }
+    }
+
     /** Any thread. Every write that has not reached its commit point fails with {@code store/closed} from now on. */
     public void cancelWrites() {
         areWritesCancelled = true;

@@ -20,6 +20,11 @@ public interface Writer {
      */
     default void reserveSpace(long bytes) {}
 
+    /** As {@link #submit}, for the rows of an attachment's content. These writes keep their order, but may overtake an open transaction. */
+    default void submitContent(Decision decision, Consumer<Decided> done) {
+        submit(decision, done);
+    }
+
     /** As {@link #submit}, for a short decision that an earlier holder of the lock may run together with its own. */
     default void submitShared(Decision decision, Consumer<Decided> done) {
         submit(decision, done);

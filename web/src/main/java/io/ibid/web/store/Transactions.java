@@ -57,6 +57,7 @@ final class Transactions {
     private final Writes writes;
     private final CallOrder order;
     private final StatementWarnings warnings;
+    private final ContentWrites contents;
     private final Map<Key, Phase> open = new HashMap<>();
 
     Transactions(StatementRunner runner, Loop loop, Writes writes, CallOrder order, StatementWarnings warnings) {
@@ -66,6 +67,8 @@ final class Transactions {
         this.writes = writes;
         this.order = order;
         this.warnings = warnings;
+        this.contents = new ContentWrites(database, loop);
+        database.writer().routeContentsTo(contents);
     }
 
     /** Replies with the token, for a read-write transaction once it holds the write lock. */
@@ -232,6 +235,7 @@ final class Transactions {
                 }
                 Transaction transaction =
                         database.store().head().transaction(database.settings().writing());
+                contents.onBegin(transaction);
                 lease.start();
                 onActivity();
                 opened(call, key, new Writing(TransactionScope.writing(runner, transaction, lease), transaction, this));
@@ -257,6 +261,7 @@ final class Transactions {
         void end(LoopWrite write) {
             idleTimer.cancel();
             write.perform();
+            contents.onEnd();
         }
 
         /** An empty write frees the transaction's memory and spill table. */
