@@ -28,6 +28,8 @@ export interface Start {
   /** `OpenOptions` as CBOR. */
   options: Uint8Array;
   wasm: Uint8Array<ArrayBuffer> | WebAssembly.Module;
+  /** The page ends a leading worker that leaves another tab without an answer for this long. */
+  maxSilenceSeconds: number;
 }
 
 export type Command =
@@ -59,9 +61,15 @@ export type ToPage =
   /** The database did not open, or its leader has another configuration. */
   | { type: 'rejected'; failure: Failure }
   | { type: 'crashed'; worker: string; message: string }
+  /** The leader's page is ending its worker for being silent. */
+  | { type: 'deposed'; silentSeconds: number }
   /** A `busy` leader's page responds while its worker does not. In a `stopped` one neither does. */
   | { type: 'leader'; state: 'responsive' | 'busy' | 'stopped' }
   | { type: 'closed'; failure?: Failure };
+
+/** Between followers and the leader's page, once its worker has missed a heartbeat. */
+export type PageProbe =
+  { type: 'ping'; silentSeconds: number } | { type: 'pong' } | Extract<ToPage, { type: 'deposed' }>;
 
 /** Names of Web Locks and broadcast channels. Every version must use the same, so that versions notice each other. */
 export const names = {

@@ -6,7 +6,8 @@ import { build } from 'esbuild';
 import { sources, temporaryFolder } from './support/project.mjs';
 
 const outfile = join(temporaryFolder(), 'internals.mjs');
-const contents = "export * from './src/client/calls.ts'; export * from './src/worker/sessions.ts'";
+const modules = ['cbor', 'client/calls', 'client/client', 'store/requests', 'worker/sessions'];
+const contents = modules.map((name) => `export * from './src/${name}.ts';`).join('');
 await build({
   stdin: { contents, resolveDir: sources },
   outfile,
@@ -14,7 +15,7 @@ await build({
   format: 'esm',
   define: { PACKAGE_VERSION: '"0"' },
 });
-const { PendingCalls, Sessions } = await import(outfile);
+const { Client, decode, PendingCalls, Sessions, WriteRequests } = await import(outfile);
 
 const ignore = () => {};
 
@@ -57,6 +58,26 @@ test('a slow page keeps its session, and one that reads nothing loses it', (t) =
   assert.equal(ids.length, 2);
 });
 
+test('each copy of a write has the time of the first, and all but the first are marked', async (t) => {
+  let now = 7;
+  t.mock.method(Date, 'now', () => now);
+  const calls = new PendingCalls(ignore);
+  const request = (method, args) => new Promise((resolve) => calls.add('request', method, args, resolve, ignore));
+  const writes = new WriteRequests({ request });
+  const copies = [];
+  const attach = () => calls.attach('s', ({ commands }) => copies.push(...commands.map(({ args }) => decode(args))));
+  for (let i = 0; i < 2; i++) {
+    writes.send('store.execute', {});
+    now++;
+    attach();
+    await new Promise(setImmediate);
+  }
+  assert.deepEqual(
+    copies.map(({ sentAt, isRetry }) => `${sentAt} ${isRetry}`),
+    ['7 false', '8 false', '7 true', '8 true'],
+  );
+});
+
 test('a page has at most 250,000 calls', () => {
   const calls = new PendingCalls(ignore);
   const add = () => calls.add('request', 'store.execute', {}, ignore, ignore);
@@ -64,6 +85,21 @@ test('a page has at most 250,000 calls', () => {
   assert.throws(add, { code: 'validation/size-limit-exceeded' });
   calls.cancel(first);
   add();
+});
+
+test('each successor of a silent leader gets more time, until the request fails', async () => {
+  const limits = [];
+  const platform = {
+    startWorker({ maxSilenceSeconds }, receive) {
+      limits.push(maxSilenceSeconds);
+      setImmediate(() => receive({ type: 'deposed', silentSeconds: maxSilenceSeconds }));
+      return { post: ignore, terminate: ignore };
+    },
+  };
+  const client = new Client(platform, { directory: 'shop' });
+  await assert.rejects(client.request('store.execute'), /no tab for 270 s.*once or not at all/);
+  await client.close();
+  assert.deepEqual(limits, [30, 90, 270]);
 });
 
 test('repeated crashes end the calls that never get an answer', () => {

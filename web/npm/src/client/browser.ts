@@ -1,4 +1,4 @@
-import { names, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
+import { names, type PageProbe, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
 import { download, type Platform, type WorkerHandle } from './platform.ts';
 
 /** A module that declares one struct type, which is valid only with Wasm GC. */
@@ -23,9 +23,9 @@ class BrowserWorker implements WorkerHandle {
     this.#start = start;
     this.#receive = receive;
     this.#load(scripts);
-    // These answers let other tabs tell a busy worker from a stopped process.
     this.#pings = new BroadcastChannel(names.pageChannel(start.worker));
-    this.#pings.onmessage = () => this.#pings.postMessage('pong');
+    this.#pings.onmessage = ({ data }: MessageEvent<PageProbe>) =>
+      data.type === 'ping' && this.#onPing(data.silentSeconds);
   }
 
   post(message: ToWorker): void {
@@ -36,6 +36,17 @@ class BrowserWorker implements WorkerHandle {
     this.#terminated.abort();
     this.#pings.close();
     this.#worker?.terminate();
+  }
+
+  /** A pong tells other tabs that the process runs. Only this page can end its worker, and so free the files for them. */
+  #onPing(silentSeconds: number): void {
+    if (silentSeconds < this.#start.maxSilenceSeconds) {
+      this.#pings.postMessage({ type: 'pong' } satisfies PageProbe);
+    } else {
+      const deposed: PageProbe = { type: 'deposed', silentSeconds };
+      this.#pings.postMessage(deposed);
+      this.#receive(deposed);
+    }
   }
 
   #load([script, ...others]: string[]): void {

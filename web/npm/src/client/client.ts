@@ -10,6 +10,9 @@ import type { Platform, WorkerHandle } from './platform.ts';
 const MIN_BACKOFF_MS = 50;
 const MAX_BACKOFF_MS = 10_000;
 const BACKOFF_RESET_MS = 60_000;
+/** A silent leader may only be slow, so each successor gets more time. */
+const FIRST_MAX_SILENCE_SECONDS = 30;
+const SILENCE_GROWTH = 3;
 const UNKNOWN_OUTCOME = 'A write that was in flight is applied once or not at all';
 
 type Phase =
@@ -38,6 +41,7 @@ export class Client implements Connection {
   /** Why requests fail at once for now. */
   #outage: DittoError | undefined;
   #backoff = { delayMs: 0, at: 0 };
+  #maxSilenceSeconds = FIRST_MAX_SILENCE_SECONDS;
 
   constructor(platform: Platform, options: OpenOptions, wasm: Promise<Start['wasm']>) {
     this.#platform = platform;
@@ -117,7 +121,14 @@ export class Client implements Connection {
         return;
       }
       const id = randomId();
-      const start = { version: VERSION, client: this.#id, worker: id, options: this.#options, wasm };
+      const start = {
+        version: VERSION,
+        client: this.#id,
+        worker: id,
+        options: this.#options,
+        wasm,
+        maxSilenceSeconds: this.#maxSilenceSeconds,
+      };
       const worker = this.#platform.startWorker(start, (message) => {
         if ('id' in this.#phase && this.#phase.id === id) {
           this.#receive(message, id, worker);
@@ -154,6 +165,12 @@ export class Client implements Connection {
       case 'crashed':
         this.#onCrash(message.message, message.worker === id);
         break;
+      case 'deposed':
+        this.#maxSilenceSeconds = SILENCE_GROWTH * message.silentSeconds;
+        this.#restartAfterFailure(
+          `The engine of ${this.#directory} was restarted, because it had answered no tab for ${message.silentSeconds} s`,
+        );
+        break;
       case 'leader':
         this.#onLeaderState(message.state);
         break;
@@ -173,8 +190,12 @@ export class Client implements Connection {
     const message = `The engine of ${this.#directory} has crashed: ${cause}`;
     if (isOwnWorker && !this.#hasOpened) {
       this.#beginOutage(new DittoError('internal', message));
-      return;
+    } else {
+      this.#restartAfterFailure(message);
     }
+  }
+
+  #restartAfterFailure(message: string): void {
     Logger.error(message);
     this.#calls.countCrash(new DittoError('internal', `${message}. ${UNKNOWN_OUTCOME}`));
     // A follower restarts too: if the site's data was cleared, its worker shares no locks with the new ones.

@@ -1,6 +1,6 @@
 /** Both ends of the broadcast channels between a follower's worker and the leader's. Neither page's thread is on the way. */
 import { encode } from '../cbor.ts';
-import { type Failure, hex, names, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
+import { type Failure, hex, names, type PageProbe, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
 import { released } from './election.ts';
 import type { Post, Sessions } from './sessions.ts';
 import type { OpenOptions } from './wasm.ts';
@@ -117,7 +117,13 @@ export class Follower {
       }
     };
     this.#leaderPage = new BroadcastChannel(names.pageChannel(leader));
-    this.#leaderPage.onmessage = ({ data }) => data === 'pong' && this.#setMissed(this.#missed.byWorker, 0);
+    this.#leaderPage.onmessage = ({ data }: MessageEvent<PageProbe>) => {
+      if (data.type === 'pong') {
+        this.#setMissed(this.#missed.byWorker, 0);
+      } else if (data.type === 'deposed') {
+        toPage(data);
+      }
+    };
     this.#joins = new BroadcastChannel(names.joinChannel(leader));
     this.#joins.postMessage(join);
     this.#timer = setInterval(() => this.#beat(join), HEARTBEAT_MS);
@@ -145,7 +151,8 @@ export class Follower {
       this.#joins.postMessage(join);
     }
     if (this.#state !== 'stopped' && this.#missed.byWorker > 0) {
-      this.#leaderPage.postMessage('ping');
+      const silentSeconds = (this.#missed.byWorker * HEARTBEAT_MS) / 1000;
+      this.#leaderPage.postMessage({ type: 'ping', silentSeconds } satisfies PageProbe);
     }
     this.#setMissed(this.#missed.byWorker + 1, this.#missed.byPage + 1);
   }

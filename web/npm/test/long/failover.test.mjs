@@ -10,6 +10,7 @@ import {
   incrementIn,
   openCounter,
   startCounting,
+  stopCountingIn,
 } from '../support/tabs.mjs';
 
 /** Opens tabs until the test ends. The first one leads. */
@@ -31,6 +32,9 @@ async function processOf(tab) {
   return traceEvents.find((event) => event.name === name).pid;
 }
 
+const appliedOfTab1 = (tab) =>
+  tab.run(async () => (await ditto.store.execute('SELECT tab1 FROM counters')).items[0].value.tab1);
+
 async function whileStopped(tab, action) {
   const pid = await processOf(tab);
   process.kill(pid, 'SIGSTOP');
@@ -46,20 +50,90 @@ for (const name of browsers) {
     t.diagnostic(`${await countWhileLeadersClose(await launch(t, name), 20)} writes`);
   });
 
+  test(`${name}: a leader reloads while both tabs write`, async (t) => {
+    const runtime = await launch(t, name);
+    const tabs = [await openCounter(await runtime.tab(), 'reload'), await openCounter(await runtime.tab(), 'reload')];
+    await startCounting(tabs[0], 'tab1');
+    await startCounting(tabs[1], 'tab2');
+    await awaitProgress(tabs[0]);
+    const resolved = await tabs[0].run(() => written - 4);
+    await tabs[0].reload();
+    await openCounter(tabs[0], 'reload');
+    await awaitProgress(tabs[1]);
+    const applied = await appliedOfTab1(tabs[0]);
+    assert.ok(applied >= resolved);
+    await awaitObserved(tabs[0], await assertSum([tabs[1]], applied));
+  });
+
+  test(`${name}: a leader that shows an alert serves other tabs`, async (t) => {
+    const runtime = await launch(t, name);
+    const leader = await openCounter(await runtime.tab(), 'alert');
+    const follower = await openCounter(await runtime.tab(), 'alert');
+    await startCounting(leader, 'tab1');
+    await startCounting(follower, 'tab2');
+    await leader.page.bringToFront();
+    const shown = new Promise((resolve) => leader.page.once('dialog', resolve));
+    const dismissed = leader.page.evaluate('alert()');
+    const dialog = await shown;
+    await awaitProgress(follower);
+    await dialog.dismiss();
+    await dismissed;
+    await assertSum([leader, follower]);
+  });
+
+  test(`${name}: a leader whose page is in an endless loop serves other tabs`, async (t) => {
+    const runtime = await launch(t, name);
+    const leader = await openCounter(await runtime.tab(), 'loop');
+    const follower = await openCounter(await runtime.tab(), 'loop');
+    await follower.run(() => {
+      globalThis.channel = new BroadcastChannel('loop');
+      globalThis.looping = new Promise((resolve) => channel.addEventListener('message', () => resolve()));
+    });
+    // The call ends with the browser.
+    leader.page.evaluate("new BroadcastChannel('loop').postMessage(0); for (;;);").catch(() => {});
+    await follower.run(() => looping);
+    await startCounting(follower, 'tab2');
+    await awaitProgress(follower);
+    await follower.run(() => ditto.store.newAttachment(new Uint8Array(20 << 20)));
+    await assertSum([follower]);
+  });
+
+  test(`${name}: a worker that is silent is replaced, though the tab of its endless statement has closed`, async (t) => {
+    const runtime = await launch(t, name);
+    const tabs = [];
+    while (tabs.length < 3) {
+      tabs.push(await openCounter(await runtime.tab(), 'silent'));
+    }
+    const [leader, follower, culprit] = tabs;
+    await startCounting(leader, 'tab1');
+    await startCounting(follower, 'tab2');
+    await culprit.run(() => {
+      const never =
+        'ANY a IN :all SATISFIES ANY b IN :all SATISFIES ANY c IN :all SATISFIES a + b + c + n < 0 END END END';
+      ditto.store.execute(`SELECT * FROM counters WHERE ${never}`, { all: Array(10_000).fill(1) });
+    });
+    await until(() => culprit.log.some((line) => line.includes('is busy')));
+    await culprit.close();
+    await awaitProgress(follower);
+    await assertSum([leader, follower]);
+  });
+
   test(`${name}: a leader navigates away, and comes back as a follower`, async (t) => {
     const runtime = await launch(t, name);
     const leader = await openCounter(await runtime.tab(), 'history');
     const follower = await openCounter(await runtime.tab(), 'history');
     await startCounting(follower, 'tab2');
+    await startCounting(leader, 'tab1');
     await leader.page.goto(`${leader.page.url()}?elsewhere`);
     await awaitProgress(follower);
-    const sum = await assertSum([follower]);
+    const ofFollower = await stopCountingIn(follower);
     await leader.page.goBack();
     const isRestored = await leader.run(() => 'ditto' in globalThis);
     t.diagnostic(isRestored ? 'restored from the cache' : 'loaded again');
     if (!isRestored) {
       await openCounter(leader, 'history');
     }
+    const sum = ofFollower + (await (isRestored ? stopCountingIn(leader) : appliedOfTab1(leader)));
     assert.equal(await incrementIn(leader), sum + 1);
     await awaitObserved(leader, sum + 1);
   });
@@ -74,6 +148,29 @@ test('faults of tabs in Chromium', { skip: !browsers.includes('chromium') }, asy
     process.kill(await processOf(leader), 'SIGKILL');
     await awaitProgress(follower);
     await assertSum([follower]);
+  });
+
+  await t.test('the page of the leader crashes', async (t) => {
+    const [leader, follower] = await openTabs(t, runtime, 2);
+    await startCounting(follower, 'tab2');
+    const crashed = new Promise((resolve) => leader.page.once('error', resolve));
+    // A crashed page does not answer.
+    (await leader.page.createCDPSession()).send('Page.crash').catch(() => {});
+    await crashed;
+    await awaitProgress(follower);
+    await assertSum([follower]);
+  });
+
+  await t.test('a worker that is paused in a debugger is replaced', async (t) => {
+    const [leader, follower] = await openTabs(t, runtime, 2);
+    await startCounting(leader, 'tab1');
+    await startCounting(follower, 'tab2');
+    const devtools = leader.page.workers()[0].client;
+    await devtools.send('Debugger.enable');
+    const paused = new Promise((resolve) => devtools.once('Debugger.paused', resolve));
+    await Promise.all([devtools.send('Debugger.pause'), paused]);
+    await awaitProgress(follower);
+    await assertSum([leader, follower]);
   });
 
   await t.test('a worker that throws or ends is replaced', async (t) => {
