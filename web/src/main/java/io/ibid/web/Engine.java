@@ -10,8 +10,10 @@ import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseConfigs;
+import io.ibid.peer.runtime.sync.ConnectionGate;
 import io.ibid.peer.runtime.sync.SyncState;
 import io.ibid.peer.transport.stream.ServerAddress;
+import io.ibid.web.device.ConnectionRequests;
 import io.ibid.web.device.DeviceCalls;
 import io.ibid.web.device.EngineLog;
 import io.ibid.web.device.ServerOnlySync;
@@ -53,6 +55,8 @@ public final class Engine {
         byte[] encryptionKey = options.get("encryptionKey") instanceof Value.Binary key ? key.bytes() : null;
         this.folder = new DatabaseFolder(files, crypto, databaseId, encryptionKey, loop, new MemoryBudget(HEAP_BYTES));
 
+        ConnectionGate gate = new ConnectionGate(this::dial, loop, loop);
+        new ConnectionRequests(loop, gate).register(calls);
         Env env = new Env(
                 loop,
                 loop,
@@ -60,7 +64,7 @@ public final class Engine {
                 loop,
                 loop,
                 loop.fsyncs(),
-                this::dial,
+                gate,
                 folder.deviceKey(),
                 folder.blobs(),
                 folder.durable(),

@@ -31,6 +31,7 @@ import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Leadership;
 import io.ibid.peer.runtime.folder.LoginFile;
+import io.ibid.peer.runtime.remote.ReachablePeers;
 import io.ibid.peer.runtime.remote.RemoteQueryClient;
 import io.ibid.peer.runtime.remote.RemoteQueryExecutor;
 import io.ibid.peer.runtime.statement.Administration;
@@ -178,7 +179,7 @@ public final class OpenDatabase implements AutoCloseable {
         this.remoteQueries = new RemoteQueryClient(database, loop, statements, options.server());
         this.remoteQueryExecutor = RemoteQueryExecutor.register(database, loop, statements);
         loop.runSoon(() -> database.routedQueries().start(transport.tunnelSecurity()));
-        database.store().register(remoteQueries);
+        database.store().register(reachablePeers());
         database.store().register(supportBundles);
         database.store().register(new SyncDiagnosis(database, sync, options.server(), Map.of()));
         database.store().register(new LogCollection());
@@ -337,6 +338,10 @@ public final class OpenDatabase implements AutoCloseable {
     /** Remote queries to the devices that this peer can reach. */
     public RemoteQueryClient remoteQueries() {
         return remoteQueries;
+    }
+
+    public ReachablePeers reachablePeers() {
+        return new ReachablePeers(database);
     }
 
     /** The contents of attachments. */

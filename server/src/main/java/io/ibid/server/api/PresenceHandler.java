@@ -41,7 +41,7 @@ public final class PresenceHandler {
     private static List<Peer> devices(OpenDatabase database, PresenceGraph mesh) {
         Function<PeerKey, Value.Struct> identityMetadata = database.sync().identityMetadata();
         Map<String, Peer> devices = new HashMap<>();
-        for (Value.Struct row : database.remoteQueries().rows()) {
+        for (Value.Struct row : database.reachablePeers().rows()) {
             devices.put(text(row, "_id"), device(row, identityMetadata));
         }
         PeerKey server = PeerKey.parse(database.peerKey());

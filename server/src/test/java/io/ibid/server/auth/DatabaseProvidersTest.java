@@ -205,7 +205,7 @@ final class DatabaseProvidersTest {
             Wait.until(() -> !ShopFixture.rows(open, "SELECT * FROM notes").isEmpty());
 
             assertThat(open.call("POST", PATH, webhook("staff")).statusCode()).isEqualTo(200);
-            Wait.until(() -> open.database.remoteQueries().rows().isEmpty());
+            Wait.until(() -> open.database.reachablePeers().rows().isEmpty());
             assertThat(device.logIn(open, DEVELOPMENT, "any").statusCode()).isEqualTo(401);
             assertThat(device.logIn(open, "staff", "t").body()).contains("\"requiresCredentials\":true");
         }

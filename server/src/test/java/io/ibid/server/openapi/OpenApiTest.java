@@ -83,7 +83,7 @@ final class OpenApiTest {
     void a_server_responds_to_every_example_as_described() throws Exception {
         try (OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(directory.resolve("device"), "demo"))) {
             device.sync().start(List.of(), server.database.sync().listening());
-            Wait.until(() -> !server.database.remoteQueries().rows().isEmpty());
+            Wait.until(() -> !server.database.reachablePeers().rows().isEmpty());
 
             Map<String, JsonNode> bodies = sendExamples(client, client.document.operations());
 

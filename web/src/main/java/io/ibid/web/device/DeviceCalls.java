@@ -7,6 +7,7 @@ import io.ibid.peer.runtime.ProcessInfo;
 import io.ibid.peer.runtime.SystemInfo;
 import io.ibid.peer.runtime.diagnosis.Cause;
 import io.ibid.peer.runtime.diagnosis.SyncDiagnosis;
+import io.ibid.peer.runtime.remote.ReachablePeers;
 import io.ibid.peer.runtime.statement.StatementRunner;
 import io.ibid.peer.runtime.sync.SyncState;
 import io.ibid.web.disk.DatabaseFolder;
@@ -45,6 +46,7 @@ public record DeviceCalls(
         new SmallPeerInfoCalls(database).register(calls);
 
         database.store().register(log);
+        database.store().register(new ReachablePeers(database));
         database.store().register(new CollectionSizes(database));
         database.store().register(new SystemInfo(database, machine, sync::listening));
         database.store().register(new SyncDiagnosis(database, sync, false, REMEDIES));

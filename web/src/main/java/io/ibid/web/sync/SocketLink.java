@@ -62,6 +62,9 @@ final class SocketLink implements Link, Network.SocketListener {
     private long sentBytes;
     private long receivedBytes;
     private long unprocessedBytes;
+    /** The value of {@link #receivedBytes} when reading was paused. */
+    private long pausedAtBytes = Long.MAX_VALUE;
+
     private long lastMessageMs;
     private long longestSilenceMs;
 
@@ -118,11 +121,22 @@ final class SocketLink implements Link, Network.SocketListener {
         endSilence();
         receivedBytes += message.length;
         unprocessedBytes += message.length;
-        if (LINK_SEND_QUEUE_BYTES.isExceededBy(unprocessedBytes)) {
+        if (LINK_SEND_QUEUE_BYTES.isExceededBy(Math.max(unprocessedBytes, receivedBytes - pausedAtBytes))) {
             close("the receive queue exceeds " + LINK_SEND_QUEUE_BYTES.value() + " bytes");
         } else {
             loop.execute(() -> deliver(message));
         }
+    }
+
+    /** Messages keep arriving and the handler holds them, so they count towards the receive queue. */
+    @Override
+    public void pauseReading() {
+        pausedAtBytes = receivedBytes;
+    }
+
+    @Override
+    public void resumeReading() {
+        pausedAtBytes = Long.MAX_VALUE;
     }
 
     private void deliver(byte[] message) {

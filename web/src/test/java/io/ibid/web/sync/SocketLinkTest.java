@@ -125,6 +125,24 @@ class SocketLinkTest {
     }
 
     @Test
+    void what_arrives_while_reading_is_paused_is_bounded() {
+        SocketLink paused = open(0);
+        SocketLink resumed = open(0);
+        for (SocketLink link : List.of(paused, resumed)) {
+            link.pauseReading();
+            for (int i = 0; i < QUEUE_FRAMES; i++) {
+                link.onMessage(LARGEST);
+                host.settle();
+            }
+        }
+        resumed.resumeReading();
+        resumed.onMessage(new byte[2]);
+        assertThat(network.sockets).noneMatch(socket -> socket.isClosed);
+        paused.onMessage(new byte[2]);
+        assertThat(network.sockets.getFirst().isClosed).isTrue();
+    }
+
+    @Test
     void what_is_no_frame_ends_the_link() {
         for (byte[] message : List.of(LARGEST, new byte[LARGEST.length + 1], new byte[1], new byte[] {0, 1, 9, -1})) {
             open(0).onMessage(message);

@@ -11,10 +11,10 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.sync.wire.FrameReader;
 import io.ibid.core.sync.wire.Message;
-import io.ibid.peer.runtime.thread.Loop;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,10 +28,10 @@ public final class ConnectionGate implements Links {
 
     private final Links links;
     private final Timers timers;
-    private final Loop loop;
+    private final Executor loop;
     private volatile @Nullable ConnectionQuestion question;
 
-    public ConnectionGate(Links links, Timers timers, Loop loop) {
+    public ConnectionGate(Links links, Timers timers, Executor loop) {
         this.links = links;
         this.timers = timers;
         this.loop = loop;

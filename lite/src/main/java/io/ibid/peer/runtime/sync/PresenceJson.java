@@ -105,7 +105,7 @@ public final class PresenceJson {
     }
 
     /** A remote peer may send any text as its metadata. */
-    static Value.Struct metadata(String json) {
+    public static Value.Struct metadata(String json) {
         try {
             return !json.isEmpty() && Json.parse(json) instanceof Value.Struct object ? object : Value.Struct.EMPTY;
         } catch (MalformedException notJson) {

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ServerAddress(URI uri) {
     private static final String SYNC_PATH = "/_ditto";
+    private static final String SCHEMES = "the scheme must be https, wss, http or ws";
+    private static final int MAX_PORT = 65_535;
 
     /** Under the sync path of a small peer, the WebSocket in which peers authenticate each other by TLS. */
     public static final String PEER_PATH = "/peer";
@@ -28,19 +30,24 @@ public record ServerAddress(URI uri) {
 
     /** @throws IbidException {@code validation/invalid} saying what is wrong with the text */
     public static ServerAddress parse(String text) {
+        if (!isUrl(text)) {
+            throw invalid(text, SCHEMES, null);
+        }
         URI uri;
         try {
             uri = new URI(text.strip());
         } catch (URISyntaxException e) {
-            throw invalid(text, String.valueOf(e.getReason()), e);
+            // In the Wasm, the exception has no reason.
+            throw invalid(
+                    text, e.getReason().isEmpty() ? "expected a URL such as https://host:port" : e.getReason(), e);
         }
         String scheme = uri.getScheme() == null ? "" : uri.getScheme().toLowerCase(Locale.ROOT);
         String webSocket = switch (scheme) {
             case "http", "ws" -> "ws";
             case "https", "wss" -> "wss";
-            default -> throw invalid(text, "the scheme must be https, wss, http or ws", null);
+            default -> throw invalid(text, SCHEMES, null);
         };
-        if (uri.getHost() == null) {
+        if (uri.getHost() == null || uri.getPort() > MAX_PORT) {
             String authority = uri.getRawAuthority();
             throw invalid(
                     text,
