@@ -10,6 +10,14 @@ const wasm = resolve('../target/wasm');
 const out = resolve('../target/npm');
 const { scripts, devDependencies, ...manifest } = JSON.parse(readFileSync('package.json', 'utf8'));
 const tarball = resolve(`../target/ibid-sdk-${manifest.version}.tgz`);
+const define = { PACKAGE_VERSION: JSON.stringify(manifest.version) };
+
+/** For Jest. Node and bundlers can `require` an ES module, and so have one copy of each class. */
+const COMMON_JS = {
+  format: 'cjs',
+  define: { ...define, 'import.meta.url': 'moduleURL' },
+  banner: { js: "'use strict';\nconst moduleURL = require('node:url').pathToFileURL(__filename).href;" },
+};
 
 /** Returns the files that went into the bundle. */
 async function bundle(entry, name, options) {
@@ -20,7 +28,7 @@ async function bundle(entry, name, options) {
     format: 'esm',
     target: 'es2022',
     metafile: true,
-    define: { PACKAGE_VERSION: JSON.stringify(manifest.version) },
+    define,
     alias: { 'ibid-wasm-runtime': join(wasm, 'runtime.js') },
     ...options,
   });
@@ -48,6 +56,8 @@ rmSync(tarball, { force: true });
 const inputs = await Promise.all([
   bundle('src/index.ts', 'index.js'),
   bundle('src/react.ts', 'react.js', { external: ['react'] }),
+  bundle('src/index.ts', 'index.cjs', COMMON_JS),
+  bundle('src/react.ts', 'react.cjs', { format: 'cjs', external: ['react'] }),
   // A classic script without imports starts from any URL, and bundlers copy it unchanged.
   bundle('src/worker/browser.ts', 'ibid-worker.js', { format: 'iife', minify: true }),
   bundle('src/worker/node.ts', 'ibid-node-worker.js', { platform: 'node' }),
@@ -58,6 +68,8 @@ copyFileSync('README.md', join(out, 'README.md'));
 copyFileSync('../../LICENSE', join(out, 'LICENSE'));
 writeFileSync(join(out, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
 execFileSync('node_modules/.bin/tsc', ['--noCheck'], { stdio: ['ignore', 2, 2] });
+// Before 5.8, TypeScript lets CommonJS import no ES module. The reverse always works.
+writeFileSync(join(out, 'types/package.json'), '{ "type": "commonjs" }\n');
 execFileSync('npm', ['pack', '--loglevel=error', '--no-update-notifier', '--pack-destination=..'], {
   cwd: out,
 });

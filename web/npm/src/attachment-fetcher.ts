@@ -1,5 +1,6 @@
-import { Attachment, type AttachmentToken } from './attachment.ts';
+import { Attachment, type AttachmentToken, copyMetadata } from './attachment.ts';
 import { Pin } from './attachment-content.ts';
+import { requireOptionalFunction } from './checks.ts';
 import type { Connection, Watch } from './connection.ts';
 import { DittoError } from './errors.ts';
 import { callHandler, Logger } from './logger.ts';
@@ -39,8 +40,9 @@ export class AttachmentFetcher implements PromiseLike<Attachment> {
         'An attachment token needs a string "id" and a number "len"',
       );
     }
+    requireOptionalFunction(handler, 'The second argument of fetchAttachment');
     this.#connection = connection;
-    this.#token = { id: token.id, len: token.len, metadata: token.metadata ?? {} };
+    this.#token = { id: token.id, len: token.len, metadata: copyMetadata(token.metadata ?? {}) };
     this.#handler = handler;
     this.#inFlight = inFlight;
     this.attachment = this.#outcome.promise;

@@ -1,7 +1,11 @@
 import { CHUNK_BYTES, type ChunkSource, Pin, upload } from './attachment-content.ts';
+import { check, isObject, kindOf } from './checks.ts';
 import type { Connection } from './connection.ts';
 import { asDittoError, DittoError, type ErrorCode } from './errors.ts';
 import { fileError, isNode, nodeFiles } from './node-files.ts';
+
+/** `Uint8Array<ArrayBuffer>`, which a `Blob` accepts, in a form that TypeScript before 5.7 can read. */
+type Bytes = ReturnType<Uint8Array['slice']>;
 
 export type AttachmentMetadata = Record<string, string>;
 
@@ -34,7 +38,7 @@ export class Attachment implements AttachmentToken {
   }
 
   /** The whole content. */
-  async data(): Promise<Uint8Array<ArrayBuffer>> {
+  async data(): Promise<Bytes> {
     const data = new Uint8Array(this.len);
     let offset = 0;
     for await (const chunk of this.chunks()) {
@@ -97,27 +101,23 @@ export async function createAttachment(
   }
 }
 
-function copyMetadata(metadata: AttachmentMetadata): AttachmentMetadata {
-  if (typeof metadata !== 'object' || Array.isArray(metadata)) {
-    throw new DittoError('validation/not-an-object', 'Attachment metadata must be an object of strings');
-  }
+/** @internal */
+export function copyMetadata(metadata: AttachmentMetadata): AttachmentMetadata {
+  check(isObject(metadata), 'Attachment metadata', metadata, 'an object of strings', 'validation/not-an-object');
   for (const [name, value] of Object.entries(metadata)) {
-    if (typeof value !== 'string') {
-      throw new DittoError(
-        'validation/type-mismatch',
-        `Attachment metadata values must be strings, but "${name}" is not`,
-      );
-    }
+    const isValid = typeof value === 'string' && value.isWellFormed() && name.isWellFormed();
+    check(isValid, `The attachment metadata "${name}"`, value, 'a well-formed string', 'validation/type-mismatch');
   }
   return { ...metadata };
 }
 
 /** Copies bytes, so that the caller may change them at once. */
 function chunksOf(content: Exclude<AttachmentSource, string>): ChunkSource {
-  if (content instanceof Blob) {
-    return async (offset) => new Uint8Array(await content.slice(offset, offset + CHUNK_BYTES).arrayBuffer());
+  const kind = kindOf(content);
+  if (kind === 'Blob' || kind === 'File') {
+    return async (offset) => new Uint8Array(await (content as Blob).slice(offset, offset + CHUNK_BYTES).arrayBuffer());
   }
-  const view = content instanceof ArrayBuffer ? new Uint8Array(content) : content;
+  const view = kind === 'ArrayBuffer' ? new Uint8Array(content as ArrayBuffer) : content;
   if (!ArrayBuffer.isView(view)) {
     throw new DittoError('validation/type-mismatch', 'The content of an attachment must be bytes, a Blob or a path');
   }

@@ -1,3 +1,4 @@
+import { requireFunction, requireOptionalFunction } from './checks.ts';
 import type { Connection, Watch } from './connection.ts';
 import type { Ditto } from './ditto.ts';
 import { asDittoError, DittoError, messageOf } from './errors.ts';
@@ -56,6 +57,7 @@ export class Authenticator {
 
   /** Calls the handler soon, and after each change. */
   observeStatus(handler: (status: AuthenticationStatus) => void): Observer {
+    requireFunction(handler, 'The argument of observeStatus');
     let told: AuthenticationStatus | undefined;
     const report = () => {
       if (this.#observers.has(report) && told !== this.#status && !this.#ditto.isClosed) {
@@ -101,6 +103,7 @@ export class Authenticator {
 
   /** Stops sync in all tabs, discards the login, and then runs `cleanup`. The documents stay, and so does undelivered work. */
   async logout(cleanup?: (ditto: Ditto) => unknown): Promise<void> {
+    requireOptionalFunction(cleanup, 'The argument of logout');
     this.#requireServer('log out');
     this.#ditto.sync.stop();
     this.#logoutsInFlight++;

@@ -1,5 +1,5 @@
+import { check, isFilledString, isObject } from './checks.ts';
 import type { DittoEncryptionKey } from './encryption-key.ts';
-import { DittoError } from './errors.ts';
 
 /** Syncs with a server, after a login. */
 export interface DittoConfigConnectServer {
@@ -12,6 +12,7 @@ export interface DittoConfigConnectServer {
 /** Has no server. */
 export interface DittoConfigConnectSmallPeersOnly {
   mode: 'smallPeersOnly';
+  /** Has no effect, and `sync.start` warns of that: only the LAN and radios use a shared key. */
   privateKey?: string;
 }
 
@@ -77,37 +78,30 @@ export class DittoConfig {
   }
 }
 
-function isObject(value: unknown): value is object {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 /**
  * Checks the types, and returns a frozen copy. The engine checks the values.
  * @internal
  */
 export function checkedCopy(config: DittoConfig): DittoConfig {
-  function expect(isValid: boolean, name: string, value: unknown, expected: string): void {
-    if (!isValid) {
-      const actual = typeof value === 'string' || value === null ? JSON.stringify(value) : typeof value;
-      throw new DittoError('validation/invalid', `${name} must be ${expected}, but is ${actual}`);
-    }
-  }
-  const isText = (value: unknown) => typeof value === 'string' && value.trim() !== '';
-
-  expect(isObject(config), 'The configuration', config, 'a DittoConfig');
+  check(isObject(config), 'The configuration', config, 'a DittoConfig');
   const { databaseID, connect, persistenceDirectory: directory, systemParameters: parameters } = config;
-  expect(isText(databaseID), 'config.databaseID', databaseID, 'the id of a database');
-  expect(isObject(connect), 'config.connect', connect, "an object such as { mode: 'server', url }");
+  check(isFilledString(databaseID), 'config.databaseID', databaseID, 'the id of a database');
+  check(isObject(connect), 'config.connect', connect, "an object such as { mode: 'server', url }");
   if (connect.mode === 'server') {
-    expect(isText(connect.url), 'config.connect.url', connect.url, "a string with the server's URL");
+    check(isFilledString(connect.url), 'config.connect.url', connect.url, "a string with the server's URL");
     const { serverCaFile: file } = connect;
-    expect(file == null || isText(file), 'config.connect.serverCaFile', file, 'a path');
+    check(file == null || isFilledString(file), 'config.connect.serverCaFile', file, 'a path');
   } else {
     const { mode, privateKey } = connect;
-    expect(mode === 'smallPeersOnly', 'config.connect.mode', mode, "'server' or 'smallPeersOnly'");
-    expect(privateKey == null || isText(privateKey), 'config.connect.privateKey', privateKey, 'a key in a string');
+    check(mode === 'smallPeersOnly', 'config.connect.mode', mode, "'server' or 'smallPeersOnly'");
+    check(
+      privateKey == null || isFilledString(privateKey),
+      'config.connect.privateKey',
+      privateKey,
+      'a key in a string',
+    );
   }
-  expect(directory == null || isText(directory), 'config.persistenceDirectory', directory, 'a path');
-  expect(parameters == null || isObject(parameters), 'config.systemParameters', parameters, 'an object');
+  check(directory == null || isFilledString(directory), 'config.persistenceDirectory', directory, 'a path');
+  check(parameters == null || isObject(parameters), 'config.systemParameters', parameters, 'an object');
   return new DittoConfig(config).copy().freeze();
 }

@@ -1,6 +1,7 @@
+import { check, isObject } from './checks.ts';
 import type { Connection, Watch } from './connection.ts';
 import { DittoError, messageOf } from './errors.ts';
-import { Logger } from './logger.ts';
+import { logFailure } from './logger.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: apps read metadata without a cast, as in Ditto's API
 export type Metadata = Record<string, any>;
@@ -49,13 +50,8 @@ export class DeviceSetting<T> {
   }
 }
 
-/** For the failure of a call that nobody awaits. */
-export function logFailure(operation: string): (error: DittoError) => void {
-  return (error) =>
-    Logger.log(error.code === 'store/closed' ? 'Debug' : 'Error', `${operation} failed: ${error.message}`);
-}
-
 export function metadataToJSON(name: string, metadata: Metadata): string {
+  check(isObject(metadata), `The ${name}`, metadata, 'an object', 'validation/not-an-object');
   try {
     return JSON.stringify(metadata) ?? 'null';
   } catch (cause) {
@@ -65,17 +61,23 @@ export function metadataToJSON(name: string, metadata: Metadata): string {
   }
 }
 
+function rejectLoneSurrogates(key: string, value: unknown): unknown {
+  if (!key.isWellFormed() || (typeof value === 'string' && !value.isWellFormed())) {
+    throw new SyntaxError(`${JSON.stringify(key)} has a lone surrogate`);
+  }
+  return value;
+}
+
 /** Checks on the page, because a setter must throw at once. */
 export function checkMetadata(name: string, json: string, maxBytes: number): void {
+  check(typeof json === 'string', `The JSON of the ${name}`, json, 'a string', 'validation/invalid-json');
   let value: unknown;
   try {
-    value = JSON.parse(json);
+    value = JSON.parse(json, rejectLoneSurrogates);
   } catch (cause) {
     throw new DittoError('validation/invalid-json', `The ${name} is not valid JSON: ${messageOf(cause)}`, { cause });
   }
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
-    throw new DittoError('validation/not-an-object', `The ${name} must be a JSON object`);
-  }
+  check(isObject(value), `The ${name}`, value, 'a JSON object', 'validation/not-an-object');
   const bytes = new TextEncoder().encode(json).length;
   if (bytes > maxBytes) {
     throw new DittoError(

@@ -1,4 +1,5 @@
 import { Authenticator } from './authenticator.ts';
+import { isFilledString, requireFunction } from './checks.ts';
 import { Client } from './client/client.ts';
 import { checkedCopy, DittoConfig } from './config.ts';
 import { describeMachine } from './device.ts';
@@ -21,6 +22,9 @@ import type { OpenOptions } from './worker/wasm.ts';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
+/** Keeps the constructor private in JavaScript too. */
+const OPENING = Symbol();
+
 /** The instances that are closing. A new instance of the same directory waits for them. */
 const closing = new Set<Ditto>();
 
@@ -39,14 +43,14 @@ export class Ditto {
 
   /** Opens the database, and creates it if it does not exist. */
   static async open(config: DittoConfig = DittoConfig.default): Promise<Ditto> {
-    const ditto = new Ditto(config);
+    const ditto = new Ditto(OPENING, config);
     await ditto.#ready();
     return ditto;
   }
 
   /** Returns at once, and opens the database in the background. Calls wait for that, and fail if it fails. */
   static openSync(config: DittoConfig = DittoConfig.default): Ditto {
-    const ditto = new Ditto(config);
+    const ditto = new Ditto(OPENING, config);
     ditto.#ready().catch((thrown) => Logger.error(`Opening the database failed: ${messageOf(thrown)}`));
     return ditto;
   }
@@ -67,7 +71,13 @@ export class Ditto {
   readonly #transports: Transports;
   #closing: Promise<void> | undefined;
 
-  private constructor(config: DittoConfig) {
+  private constructor(caller: typeof OPENING, config: DittoConfig) {
+    if (caller !== OPENING) {
+      throw new DittoError(
+        'unsupported',
+        "new Ditto(identity) is the API of version 4. Use await Ditto.open(new DittoConfig(databaseID, { mode: 'server', url }))",
+      );
+    }
     requireSupport();
     this.config = checkedCopy(config);
     const options = openOptions(this.config);
@@ -83,7 +93,7 @@ export class Ditto {
     this.#transports = new Transports(connection);
     this.storage = new DittoStorage(connection);
     this.#stopEngineLog = forwardEngineLog(connection);
-    this.smallPeerInfo = new SmallPeerInfo(connection);
+    this.smallPeerInfo = new SmallPeerInfo(this, connection);
     this.presence = new Presence(this, connection);
   }
 
@@ -99,14 +109,17 @@ export class Ditto {
 
   /** Lets `update` change a copy of the configuration, and sets that. */
   updateTransportConfig(update: (config: TransportConfig) => void): this {
+    requireFunction(update, 'The argument of updateTransportConfig');
     const config = this.transportConfig.copy();
     update(config);
-    this.setTransportConfig(config);
+    // Frozen, so that a change after an `await` throws and is not lost.
+    this.setTransportConfig(config.freeze());
     return this;
   }
 
   /** Reports the present conditions soon, and then each change. The source `WebSocket` is the connection to the server. */
   observeTransportConditions(handler: TransportConditionHandler): Observer {
+    requireFunction(handler, 'The argument of observeTransportConditions');
     return this.#transports.observe(handler);
   }
 
@@ -128,9 +141,14 @@ export class Ditto {
   /** Has nothing to do, because Ibid never syncs with Ditto 3. */
   async disableSyncWithV3(): Promise<void> {}
 
+  /** Only logs that it has no effect. */
+  async runGarbageCollection(): Promise<void> {
+    Logger.info('runGarbageCollection has no effect: the database expires the sync state of absent peers by itself');
+  }
+
   /** Accepts any token that is not blank. Ibid needs no licence. */
   setOfflineOnlyLicenseToken(token: string): void {
-    if (typeof token !== 'string' || token.trim() === '') {
+    if (!isFilledString(token)) {
       throw new DittoError('activation/license-token-verification-failed');
     }
   }
@@ -153,7 +171,7 @@ export class Ditto {
     return this.#closing !== undefined;
   }
 
-  /** Waits for the calls in flight, and ends this instance's observers and subscriptions. Other tabs go on. */
+  /** Waits for the calls in flight, and ends this instance's observers and subscriptions. Other tabs continue. */
   close(): Promise<void> {
     if (!this.#closing) {
       this.#closing = this.#close().finally(() => closing.delete(this));

@@ -1,6 +1,5 @@
 import type { Connection } from './connection.ts';
-import { logFailure } from './device.ts';
-import { Logger, type LogLevel, levelListeners } from './logger.ts';
+import { Logger, type LogLevel, levelListeners, logFailure } from './logger.ts';
 
 /** Passes the engine's lines to the {@link Logger}. Call the result before the connection closes. */
 export function forwardEngineLog(connection: Connection): () => void {

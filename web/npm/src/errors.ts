@@ -94,7 +94,11 @@ export function engineError(code: string, message: string): DittoError {
 
 /** The message of anything that was thrown. */
 export function messageOf(thrown: unknown): string {
-  return thrown instanceof Error ? thrown.message : String(thrown);
+  try {
+    return String((thrown as Error | undefined)?.message ?? thrown);
+  } catch {
+    return 'an object that cannot be printed';
+  }
 }
 
 /** Returns a {@link DittoError} as it is, and wraps anything else. */

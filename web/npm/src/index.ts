@@ -1,3 +1,5 @@
+import './class-tags.ts';
+
 export { Attachment, type AttachmentMetadata, type AttachmentSource, type AttachmentToken } from './attachment.ts';
 export * from './attachment-fetcher.ts';
 export {
@@ -14,6 +16,11 @@ export {
   type DittoConfigOptions,
   type SystemParameters,
 } from './config.ts';
+export {
+  ConnectionRequest,
+  type ConnectionRequestAuthorization,
+  type ConnectionRequestHandler,
+} from './connection-request.ts';
 export { Ditto } from './ditto.ts';
 export { DittoEncryptionKey } from './encryption-key.ts';
 export { DittoError, ERROR_CODES, type ErrorCode } from './errors.ts';

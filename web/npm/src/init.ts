@@ -1,3 +1,4 @@
+import { check, isObject } from './checks.ts';
 import { browser } from './client/browser.ts';
 import { node } from './client/node.ts';
 import { bodyOf, type Platform } from './client/platform.ts';
@@ -14,6 +15,13 @@ export interface InitOptions {
 
 const WASM_MAGIC = '0061736d';
 
+/** The usual cause of a missing file is a bundler that has moved the package's script. */
+const REMEDIES = {
+  browser:
+    "Serve the package's dist/ibid.wasm and dist/ibid-worker.js beside its script. For Vite's development server, list the package in optimizeDeps.exclude",
+  node: 'A bundle for Node must leave @ibid/sdk external (in Next.js: serverExternalPackages)',
+};
+
 // A window of Electron has Node's `process`, but no worker threads.
 const isNode = Boolean(globalThis.process?.versions?.node) && Reflect.get(process, 'type') !== 'renderer';
 
@@ -24,6 +32,7 @@ let loading: Promise<Start['wasm']> | undefined;
 
 /** Loads the engine. `Ditto.open` does that too, so call this only to load early or from another place. Only the first successful call has an effect. */
 export async function init(options: InitOptions = {}): Promise<void> {
+  check(isObject(options), 'The argument of init', options, 'an object such as { webAssemblyModule }');
   await loadEngine(options.webAssemblyModule);
 }
 
@@ -42,7 +51,11 @@ export function loadEngine(source?: WebAssemblyModule): Promise<Start['wasm']> {
     ([wasm]) => wasm,
     (cause) => {
       loading = undefined;
-      throw new DittoError('io/operation-failed', `Loading the engine failed: ${messageOf(cause)}`, { cause });
+      throw new DittoError(
+        'io/operation-failed',
+        `Loading the engine failed: ${messageOf(cause)}. ${REMEDIES[platform.name]}`,
+        { cause },
+      );
     },
   );
   return loading;
@@ -55,7 +68,7 @@ async function wasmOf(source?: WebAssemblyModule): Promise<Start['wasm']> {
   const bytes = await bytesOf(source);
   if (hex(bytes.subarray(0, 4)) !== WASM_MAGIC) {
     throw new Error(
-      `${typeof source === 'string' ? source : 'ibid.wasm'} is not WebAssembly, but perhaps the server's page for a missing file. Serve the package's dist/ibid.wasm, and pass its URL to init({ webAssemblyModule })`,
+      `${typeof source === 'string' ? source : 'ibid.wasm'} is not WebAssembly, but perhaps the server's page for a missing file`,
     );
   }
   return bytes;

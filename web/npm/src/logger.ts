@@ -1,4 +1,5 @@
-import { DittoError, messageOf } from './errors.ts';
+import { check, requireOptionalFunction } from './checks.ts';
+import { type DittoError, messageOf } from './errors.ts';
 import { fileError, nodeFiles } from './node-files.ts';
 
 export type LogLevel = 'Error' | 'Warning' | 'Info' | 'Debug' | 'Verbose';
@@ -44,9 +45,7 @@ export class Logger {
 
   /** Replaces the callback; `undefined` removes it. */
   static async setCustomLogCallback(next: CustomLogCallback | undefined | null): Promise<void> {
-    if (next != null && typeof next !== 'function') {
-      throw new TypeError(`The log callback must be a function, not ${typeof next}`);
-    }
+    requireOptionalFunction(next, 'The log callback');
     callback = next ?? undefined;
   }
 
@@ -56,6 +55,7 @@ export class Logger {
 
   /** In Node, also appends the lines to this file; `undefined` turns that off. A browser warns at the first line. */
   static setLogFile(path: string | undefined | null): void {
+    check(path == null || typeof path === 'string', 'The log file', path, 'a path');
     file = path || undefined;
   }
 
@@ -105,21 +105,35 @@ export class Logger {
 
 /** Runs a handler of the application. What it throws or rejects with is logged, so that it cannot stop other handlers. */
 export function callHandler(name: string, handler: () => unknown): void {
-  const report = (thrown: unknown) => Logger.error(`${name} failed: ${messageOf(thrown)}`);
+  catchAll(handler, (thrown) => Logger.error(`${name} failed: ${traceOf(thrown)}`));
+}
+
+function catchAll(action: () => unknown, onError: (thrown: unknown) => void): void {
   try {
-    const result = handler();
+    const result = action();
     if (result instanceof Promise) {
-      result.catch(report);
+      result.catch(onError);
     }
   } catch (thrown) {
-    report(thrown);
+    onError(thrown);
   }
 }
 
+/** The message and the stack. Only in V8 does the stack begin with the message. */
+function traceOf(thrown: unknown): string {
+  const message = messageOf(thrown);
+  const stack = String((thrown as Error | undefined)?.stack ?? message);
+  return stack.includes(message) ? stack : `${message}\n${stack}`;
+}
+
+/** For the failure of a call that nobody awaits. */
+export function logFailure(operation: string): (error: DittoError) => void {
+  return (error) =>
+    Logger.log(error.code === 'store/closed' ? 'Debug' : 'Error', `${operation} failed: ${error.message}`);
+}
+
 function rank(level: LogLevel): number {
-  if (!LEVELS.includes(level)) {
-    throw new DittoError('validation/invalid', `The log level ${level} is none of ${LEVELS.join(', ')}`);
-  }
+  check(LEVELS.includes(level), 'The log level', level, `one of ${LEVELS.join(', ')}`);
   return LEVELS.indexOf(level);
 }
 
@@ -151,11 +165,10 @@ function passToCallback(level: LogLevel, message: string): void {
     return;
   }
   inCallback = true;
-  try {
-    callback?.(level, message);
-  } catch (thrown) {
-    Logger.error(`The log callback failed: ${messageOf(thrown)}`);
-  } finally {
-    inCallback = false;
-  }
+  // A failure goes to the console alone. As a line of the log it would call the callback again.
+  catchAll(
+    () => callback?.(level, message),
+    (thrown) => console.error('[ibid] The log callback failed:', thrown),
+  );
+  inCallback = false;
 }

@@ -1,8 +1,10 @@
-import type { Connection as EngineConnection } from './connection.ts';
-import { checkMetadata, DeviceSetting, describeMachine, logFailure, type Metadata, metadataToJSON } from './device.ts';
+import { check, requireFunction, requireOptionalFunction } from './checks.ts';
+import type { Connection as EngineConnection, Watch } from './connection.ts';
+import { type ConnectionRequestHandler, watchConnectionRequests } from './connection-request.ts';
+import { checkMetadata, DeviceSetting, describeMachine, type Metadata, metadataToJSON } from './device.ts';
 import type { Ditto } from './ditto.ts';
 import { DittoError } from './errors.ts';
-import { callHandler, Logger } from './logger.ts';
+import { callHandler, logFailure } from './logger.ts';
 import { Observer } from './observer.ts';
 
 export type PeerOS = 'Generic' | 'iOS' | 'tvOS' | 'Android' | 'Linux' | 'Windows' | 'macOS';
@@ -26,23 +28,8 @@ export type Peer = {
   connections: Connection[];
 };
 
-/** A server is no remote peer, and nobody is reached through one: it shows as `isConnectedToDittoServer`. */
+/** `remotePeers` lists neither a server nor its other devices. A server shows as `isConnectedToDittoServer`. */
 export type PresenceGraph = { localPeer: Peer; remotePeers: Peer[] };
-
-/** The request of a remote peer to connect to this one. */
-export abstract class ConnectionRequest {
-  abstract readonly peerKey: string;
-  abstract readonly connectionType: ConnectionType;
-  abstract readonly peerMetadata: Metadata;
-  abstract readonly peerMetadataJSONString: string;
-  abstract readonly identityServiceMetadata: Metadata;
-  abstract readonly identityServiceMetadataJSONString: string;
-}
-
-export type ConnectionRequestAuthorization = 'allow' | 'deny';
-export type ConnectionRequestHandler = (
-  request: ConnectionRequest,
-) => Promise<ConnectionRequestAuthorization> | ConnectionRequestAuthorization;
 
 const MAX_METADATA_BYTES = 4096;
 
@@ -56,7 +43,7 @@ export class Presence {
   #graphJSON: string | undefined;
   /** The name that was set, until the graph has it. */
   #pendingName: { name: string } | undefined;
-  #requestHandler: ConnectionRequestHandler | null = null;
+  #approval: { handler: ConnectionRequestHandler; watch: Watch } | undefined;
 
   /** @internal */
   constructor(ditto: Ditto, connection: EngineConnection) {
@@ -84,6 +71,7 @@ export class Presence {
 
   /** Calls the handler with the graph soon, and after each change. */
   observe(handler: (graph: PresenceGraph) => unknown): Observer {
+    requireFunction(handler, 'The argument of presence.observe');
     if (this.ditto.isClosed) {
       throw new DittoError('store/closed');
     }
@@ -119,16 +107,17 @@ export class Presence {
     await this.refresh();
   }
 
-  /** It is never called, because this SDK accepts no incoming connections. */
+  /** Approves each new connection, the server's too. An error, or no result within 10 s, denies it. `null`, the default, allows all. */
   get connectionRequestHandler(): ConnectionRequestHandler | null {
-    return this.#requestHandler;
+    return this.#approval?.handler ?? null;
   }
 
   set connectionRequestHandler(handler: ConnectionRequestHandler | null) {
-    if (handler && !this.#requestHandler) {
-      Logger.info('The connection request handler will not be called: this SDK accepts no incoming connections');
-    }
-    this.#requestHandler = handler;
+    requireOptionalFunction(handler, 'The connection request handler');
+    const former = this.#approval;
+    this.#approval = handler ? { handler, watch: watchConnectionRequests(this.#connection, handler) } : undefined;
+    // Only now, so that no connection passes between two handlers.
+    former?.watch.cancel();
   }
 
   /** @internal */
@@ -138,9 +127,7 @@ export class Presence {
 
   /** @internal */
   set deviceName(name: string) {
-    if (typeof name !== 'string') {
-      throw new DittoError('validation/type-mismatch', `The device name must be a string, not ${typeof name}`);
-    }
+    check(typeof name === 'string', 'The device name', name, 'a string', 'validation/type-mismatch');
     this.#name.set(name);
     const pending = { name };
     this.#pendingName = pending;

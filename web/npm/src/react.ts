@@ -1,3 +1,5 @@
+'use client';
+
 // Only types come from the SDK, so this bundle holds no second copy of it.
 import { createContext, createElement, type ReactNode, useContext, useEffect, useState } from 'react';
 import type { Ditto, DittoError, DQLQueryArguments, PresenceGraph } from './index.ts';
@@ -5,8 +7,8 @@ import type { Ditto, DittoError, DQLQueryArguments, PresenceGraph } from './inde
 const DittoContext = createContext<Ditto | undefined>(undefined);
 
 export interface DittoProviderProps {
-  /** Open it once, outside of any component. The provider does not close it. */
-  ditto: Ditto | PromiseLike<Ditto>;
+  /** Open it once, outside of any component. The provider does not close it. While there is none, as on a server, it shows the fallback. */
+  ditto: Ditto | PromiseLike<Ditto> | null;
   /** Shown until the database is open. */
   fallback?: ReactNode;
   /** Shown if opening fails. Without it, the error goes to the nearest error boundary. */
@@ -16,18 +18,18 @@ export interface DittoProviderProps {
 
 /** Gives the hooks below it their database. */
 export function DittoProvider({ ditto, fallback, renderError, children }: DittoProviderProps): ReactNode {
-  if (typeof ditto !== 'object' || ditto === null) {
-    throw new TypeError('DittoProvider needs the property ditto: a Ditto, or a promise of one');
+  if (typeof ditto !== 'object') {
+    throw new TypeError('DittoProvider needs the property ditto: a Ditto, a promise of one, or null');
   }
   const settled = useSource<{ opened: Ditto } | { error: Error }>(ditto, '', (publish) => {
-    if ('then' in ditto) {
+    if (ditto && 'then' in ditto) {
       ditto.then(
         (opened) => publish({ opened }),
         (error) => publish({ error }),
       );
     }
   });
-  const outcome = 'then' in ditto ? settled : { opened: ditto };
+  const outcome = ditto === null || 'then' in ditto ? settled : { opened: ditto };
   if (!outcome) {
     return fallback;
   }
@@ -99,8 +101,12 @@ export function usePresence(): PresenceGraph {
 type Registration = { cancel(): void } | undefined;
 
 /** What a source has published last. A new owner or key starts it again, and no render sees a value of the former one. */
-function useSource<T>(owner: object, key: string, start: (publish: (value: T) => void) => Registration): T | undefined {
-  const [latest, setLatest] = useState<{ owner: object; key: string; value: T }>();
+function useSource<T>(
+  owner: unknown,
+  key: string,
+  start: (publish: (value: T) => void) => Registration,
+): T | undefined {
+  const [latest, setLatest] = useState<{ owner: unknown; key: string; value: T }>();
   // biome-ignore lint/correctness/useExhaustiveDependencies: the owner and the key stand for all that start captures
   useEffect(() => {
     let isActive = true;
@@ -111,7 +117,7 @@ function useSource<T>(owner: object, key: string, start: (publish: (value: T) =>
       setLatest(undefined);
     };
   }, [owner, key]);
-  return latest?.owner === owner && latest.key === key ? latest.value : undefined;
+  return latest && latest.owner === owner && latest.key === key ? latest.value : undefined;
 }
 
 function register(fail: (error: DittoError) => void, start: () => Registration): Registration {

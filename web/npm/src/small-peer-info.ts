@@ -1,10 +1,15 @@
+import { check } from './checks.ts';
 import type { Connection } from './connection.ts';
-import { checkMetadata, DeviceSetting, logFailure, type Metadata, metadataToJSON } from './device.ts';
+import { checkMetadata, DeviceSetting, type Metadata, metadataToJSON } from './device.ts';
+import type { Ditto } from './ditto.ts';
+import { DittoError } from './errors.ts';
+import { logFailure } from './logger.ts';
 
 const MAX_METADATA_BYTES = 128 * 1024;
 
 /** What this device reports to its server: one document in `__small_peer_info`, which the console shows. */
 export class SmallPeerInfo {
+  readonly #ditto: Ditto;
   readonly #connection: Connection;
   readonly #enabled: DeviceSetting<boolean>;
   #isEnabled = true;
@@ -13,7 +18,8 @@ export class SmallPeerInfo {
   #pending: { json: string } | undefined;
 
   /** @internal */
-  constructor(connection: Connection) {
+  constructor(ditto: Ditto, connection: Connection) {
+    this.#ditto = ditto;
     this.#connection = connection;
     this.#enabled = new DeviceSetting(connection, 'smallPeerInfo.enabled');
     const onChange = (state: { isEnabled: boolean; metadata: string }) => {
@@ -29,9 +35,13 @@ export class SmallPeerInfo {
   }
 
   set isEnabled(isEnabled: boolean) {
-    if (typeof isEnabled !== 'boolean') {
-      throw new TypeError(`smallPeerInfo.isEnabled must be a boolean, not ${typeof isEnabled}`);
-    }
+    check(
+      typeof isEnabled === 'boolean',
+      'smallPeerInfo.isEnabled',
+      isEnabled,
+      'a boolean',
+      'validation/type-mismatch',
+    );
     this.#enabled.set(isEnabled);
     this.#isEnabled = isEnabled;
   }
@@ -50,6 +60,9 @@ export class SmallPeerInfo {
   }
 
   set metadataJSONString(json: string) {
+    if (this.#ditto.isClosed) {
+      throw new DittoError('store/closed');
+    }
     checkMetadata('small peer info', json, MAX_METADATA_BYTES);
     const pending = { json };
     this.#pending = pending;

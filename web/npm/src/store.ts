@@ -7,6 +7,7 @@ import {
 } from './attachment.ts';
 import { contentsRestored } from './attachment-content.ts';
 import { AttachmentFetcher, type AttachmentFetchHandler } from './attachment-fetcher.ts';
+import { check, isObject, requireFunction, requireOptionalFunction } from './checks.ts';
 import type { Connection } from './connection.ts';
 import type { Ditto } from './ditto.ts';
 import { DittoError } from './errors.ts';
@@ -116,6 +117,7 @@ export class Store implements QueryExecuting {
   ): StoreObserver<T, U> {
     this.#requireOpen();
     requireFunction(handler, 'The second argument of registerObserverWithSignalNext');
+    requireOptionalFunction(onError, 'The error handler of an observer');
     const onCancel = () => this.#observers.delete(observer);
     const observer: StoreObserver<T, U> = new StoreObserver(this.ditto, this.#connection, {
       query,
@@ -143,6 +145,8 @@ export class Store implements QueryExecuting {
   ): Promise<T> {
     this.#requireOpen();
     requireFunction(scope, 'The first argument of transaction');
+    check(isObject(options ?? {}), 'The options of a transaction', options, 'an object');
+    check(typeof (options?.hint ?? '') === 'string', 'The hint of a transaction', options?.hint, 'a string');
     const context = { store: this, connection: this.#connection, writes: this.#writes, nesting: this.#nesting };
     const outcome = Transaction.run(context, scope, options ?? {});
     this.#transactions.add(outcome);
@@ -211,10 +215,4 @@ function keepSettings(connection: Connection): void {
     },
     (error) => Logger.error(`Restoring the system parameters failed: ${error.message}`),
   );
-}
-
-function requireFunction(value: unknown, subject: string): void {
-  if (typeof value !== 'function') {
-    throw new DittoError('validation/type-mismatch', `${subject} must be a function, but its type is ${typeof value}`);
-  }
 }

@@ -1,4 +1,5 @@
 import { decode } from './cbor.ts';
+import { requireOptionalFunction } from './checks.ts';
 import type { Connection, Watch } from './connection.ts';
 import type { Ditto } from './ditto.ts';
 import type { DittoError } from './errors.ts';
@@ -23,6 +24,7 @@ export class SyncSubscription {
     onError?: (error: DittoError) => void,
   ) {
     checkQuery(query);
+    requireOptionalFunction(onError, 'The error handler of a subscription');
     const args = encodeArguments(queryArguments);
     this.ditto = ditto;
     this.queryString = query;

@@ -1,3 +1,4 @@
+import { check, isFilledString } from './checks.ts';
 import type { Connection, Watch } from './connection.ts';
 import type { Ditto } from './ditto.ts';
 import { DittoError, messageOf } from './errors.ts';
@@ -32,11 +33,11 @@ export class Sync {
   }
 
   /**
-   * Begins to connect, and reconnects by itself. `Ditto.observeTransportConditions` tells how that goes.
+   * Begins to connect, and reconnects by itself. `Ditto.observeTransportConditions` reports the state of the connection.
    * @throws DittoError `authentication/expiration-handler-missing` if there is a server and no way to log in
    */
   start(): void {
-    const { auth, transportConfig } = this.ditto;
+    const { auth } = this.ditto;
     if (this.#started) {
       return;
     }
@@ -50,9 +51,20 @@ export class Sync {
     });
     auth.followSync();
     globalThis.addEventListener?.('online', this.#onOnline);
-    if (!auth.loginSupported && transportConfig.connect.websocketURLs.length === 0) {
+    this.#warnOfUnusedSettings();
+  }
+
+  #warnOfUnusedSettings(): void {
+    const { connect } = this.ditto.config;
+    if (connect.mode === 'server') {
+      return;
+    }
+    if (connect.privateKey) {
+      Logger.warning('The setting privateKey has no effect: the JavaScript SDK does not authenticate by a shared key');
+    }
+    if (this.ditto.transportConfig.connect.websocketURLs.length === 0) {
       Logger.warning(
-        "Sync has nobody to connect to: the JavaScript SDK finds no peers and uses no shared key. Configure { mode: 'server', url }",
+        "Sync has no address to dial: the JavaScript SDK discovers no peers. Configure { mode: 'server', url }",
       );
     }
   }
@@ -92,11 +104,12 @@ export class Sync {
   }
 
   /** As {@link whenSyncedToServer}, for one peer of the presence graph. */
-  whenSynced(
+  async whenSynced(
     commitID: bigint | number | undefined,
     peerKey: string,
     options?: { signal?: AbortSignal },
   ): Promise<void> {
+    check(isFilledString(peerKey), 'The second argument of whenSynced', peerKey, 'the peerKey of a peer');
     return this.#whenArrived(commitID, peerKey, options?.signal);
   }
 
@@ -107,6 +120,8 @@ export class Sync {
         'The result has no commitID to wait for: it is of a read, or of a transaction that has not committed',
       );
     }
+    const isCommit = Number.isSafeInteger(typeof commit === 'bigint' ? Number(commit) : commit) && commit >= 0;
+    check(isCommit, 'The commit to wait for', commit, 'the commitID of a result');
     await this.#waits.first('sync.arrival', { commit, peerKey }, signal);
   }
 

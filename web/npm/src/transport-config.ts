@@ -1,4 +1,5 @@
-import { DittoError } from './errors.ts';
+import { check, isObject } from './checks.ts';
+import { Logger } from './logger.ts';
 
 export interface TransportConfigLan {
   isEnabled: boolean;
@@ -47,6 +48,8 @@ export interface TransportConfigGlobal {
 
 /** @internal */
 export const DEFAULT_RETRY_INTERVAL_MS = 5000;
+
+const INVALID = 'validation/invalid-transport-config';
 
 /** How a database reaches other peers. This package only dials WebSockets; any other enabled transport reports a condition. */
 export class TransportConfig {
@@ -111,26 +114,30 @@ function freezeDeeply(value: unknown): void {
 
 /** @internal */
 export function checkTransportConfig(config: TransportConfig): void {
-  function expect(isValid: boolean, name: string, expected: string): void {
-    if (!isValid) {
-      throw new DittoError('validation/invalid-transport-config', `${name} must be ${expected}`);
-    }
-  }
-  expect(config instanceof TransportConfig, 'The transport configuration', 'a TransportConfig');
-  for (const name of ['tcpServers', 'websocketURLs'] as const) {
-    const list = config.connect[name];
-    expect(
-      Array.isArray(list) && list.every((each) => typeof each === 'string'),
-      `connect.${name}`,
+  check(config instanceof TransportConfig, 'The transport configuration', config, 'a TransportConfig', INVALID);
+  checkSetting('transportConfig', config, new TransportConfig());
+}
+
+/** A setting must have the type of its default. */
+function checkSetting(path: string, value: unknown, byDefault: unknown): void {
+  if (byDefault === undefined) {
+    Logger.warning(`The setting ${path} has no effect: the JavaScript SDK does not know it`);
+  } else if (Array.isArray(byDefault)) {
+    check(
+      Array.isArray(value) && value.every((each) => typeof each === 'string'),
+      path,
+      value,
       'an array of strings',
+      INVALID,
     );
-  }
-  const numbers = {
-    'connect.retryInterval': config.connect.retryInterval,
-    'global.syncGroup': config.global.syncGroup,
-    'global.routingHint': config.global.routingHint,
-  };
-  for (const [name, value] of Object.entries(numbers)) {
-    expect(Number.isInteger(value) && value >= 0 && value < 2 ** 32, name, 'an integer from 0 to 4294967295');
+  } else if (typeof byDefault === 'number') {
+    check(typeof value === 'number' && value === value >>> 0, path, value, 'an integer from 0 to 4294967295', INVALID);
+  } else if (isObject(byDefault)) {
+    check(isObject(value), path, value, 'an object', INVALID);
+    for (const name of Object.keys({ ...byDefault, ...(value as object) })) {
+      checkSetting(`${path}.${name}`, Reflect.get(value as object, name), Reflect.get(byDefault, name));
+    }
+  } else if (value !== undefined) {
+    check(typeof value === typeof byDefault, path, value, `a ${typeof byDefault}`, INVALID);
   }
 }

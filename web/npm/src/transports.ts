@@ -60,7 +60,7 @@ export class Transports {
   #config = new TransportConfig().freeze();
   #watch: Watch | undefined;
   /** Why the engine cannot use a part of the configuration. */
-  #defect: string | undefined;
+  #configError: string | undefined;
 
   constructor(connection: Connection) {
     this.#connection = connection;
@@ -80,8 +80,8 @@ export class Transports {
     this.#watch = this.#connection.watch<string>(
       'sync.configure',
       { urls, retryIntervalMs, ...config.global },
-      (defect) => this.#setDefect(defect),
-      (error) => this.#setDefect(error.message),
+      (message) => this.#setConfigError(message),
+      (error) => this.#setConfigError(error.message),
     );
     // Only now, so that a URL which stays keeps its connection.
     former?.cancel();
@@ -92,11 +92,11 @@ export class Transports {
       }
     }
     this.#config = config.copy().freeze();
-    this.#setDefect(undefined);
+    this.#setConfigError(undefined);
   }
 
-  #setDefect(defect: string | undefined): void {
-    this.#defect = defect;
+  #setConfigError(message: string | undefined): void {
+    this.#configError = message;
     for (const report of this.#observers) {
       queueMicrotask(report);
     }
@@ -105,8 +105,8 @@ export class Transports {
   /** `link` is whether a server is connected, or the reason why none is. */
   #conditions(link: boolean | string): Conditions {
     const conditions = missingTransports(this.#config);
-    if (this.#defect) {
-      conditions.set('WebSocket', ['GenericFailure', this.#defect]);
+    if (this.#configError) {
+      conditions.set('WebSocket', ['GenericFailure', this.#configError]);
     } else if (link) {
       conditions.set('WebSocket', link === true ? ['OK'] : ['CannotEstablishConnection', link]);
     }
@@ -115,13 +115,13 @@ export class Transports {
 
   observe(handler: TransportConditionHandler): Observer {
     let link: boolean | string = false;
-    let told: Conditions = new Map();
+    let reported: Conditions = new Map();
     const report = () => {
-      const before = told;
-      told = this.#conditions(link);
-      for (const source of new Set([...before.keys(), ...told.keys()])) {
-        const [condition, reason] = told.get(source) ?? ['Unknown'];
-        if (this.#observers.has(report) && String(before.get(source)) !== String(told.get(source))) {
+      const before = reported;
+      reported = this.#conditions(link);
+      for (const source of new Set([...before.keys(), ...reported.keys()])) {
+        const [condition, reason] = reported.get(source) ?? ['Unknown'];
+        if (this.#observers.has(report) && String(before.get(source)) !== String(reported.get(source))) {
           callHandler('A handler of transport conditions', () => handler(condition, source, reason));
         }
       }

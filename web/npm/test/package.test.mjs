@@ -18,6 +18,30 @@ test('require works, and a process that never closes its database exits after it
   assert.match(run(process.execPath, '-e', script), /answered/);
 });
 
+test('require and import give the same classes', () => {
+  const script = "import('@ibid/sdk').then(({ Ditto }) => console.log(Ditto === require('@ibid/sdk').Ditto))";
+  assert.match(run(process.execPath, '-e', script), /true/);
+});
+
+test('a loader that cannot require an ES module, such as Jest, gets CommonJS', () => {
+  const script = "require('@ibid/sdk').Ditto.open().then(() => console.log('opened'))";
+  assert.match(run(process.execPath, '--no-experimental-require-module', '-e', script), /opened/);
+});
+
+test('an old Node is named', () => {
+  const script = `Object.defineProperty(process.versions, 'node', { value: '20.9.0' });
+    delete process.getBuiltinModule;
+    require('@ibid/sdk').Ditto.open().catch((error) => console.log(error.message))`;
+  assert.match(run(process.execPath, '-e', script), /needs Node 22.12 or newer, and this is 20.9.0/);
+});
+
+test('the types have no generic typed array, which TypeScript before 5.7 rejects', () => {
+  const reached = run(join(sources, 'node_modules/.bin/tsc'), '--listFilesOnly', 'ditto-app.ts');
+  for (const file of reached.match(/.*@ibid.*/g)) {
+    assert.doesNotMatch(readFileSync(file, 'utf8'), /[^`]Uint8Array</, file);
+  }
+});
+
 test('the package has the licences of what it bundles, and no path of the build', () => {
   const installed = join(project(), 'node_modules/@ibid/sdk');
   assert.ok(readdirSync(installed).includes('LICENSE'));
@@ -29,10 +53,13 @@ test('the package has the licences of what it bundles, and no path of the build'
 
 test('the types resolve for a bundler without the types of Node, and for Node without those of browsers', () => {
   writeFileSync(join(project(), 'app.ts'), `${readmeExample()}\n// @ts-expect-error\nditto.store.execute(1);`);
-  const tsc = (...args) => run(join(sources, 'node_modules/.bin/tsc'), '--noEmit', '--strict', ...args, 'app.ts');
+  const tsc = (...args) =>
+    run(join(sources, 'node_modules/.bin/tsc'), '--noEmit', '--strict', ...args, 'app.ts', 'ditto-app.ts');
   assert.equal(tsc('--module', 'esnext', '--moduleResolution', 'bundler', '--lib', 'es2022,dom'), '');
   const nodeTypes = ['--types', 'node', '--typeRoots', join(sources, 'node_modules/@types')];
   assert.equal(tsc('--module', 'nodenext', '--lib', 'es2022', ...nodeTypes), '');
+  writeFileSync(join(project(), 'app.cts'), "export { Ditto } from '@ibid/sdk';");
+  assert.equal(tsc('--module', 'node16', '--skipLibCheck', 'app.cts'), '');
 });
 
 test('opening and closing in Node', async (t) => {

@@ -1,9 +1,11 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { build } from 'esbuild';
 import { browsers, launch } from './support/harness.mjs';
 import { project, sources } from './support/project.mjs';
+import { copyExample } from './support/react-project.mjs';
 
 await build({
   stdin: {
@@ -50,6 +52,16 @@ async function prepare({ Ditto }) {
     },
   });
 }
+
+test('a server imports the package, and renders the fallback without a database', () => {
+  const script = `import '@ibid/sdk';
+    import { DittoProvider } from '@ibid/sdk/react';
+    import { createElement } from 'react';
+    import { renderToString } from 'react-dom/server';
+    console.log(renderToString(createElement(DittoProvider, { ditto: null, fallback: 'opening' }, 'open')));`;
+  const options = { cwd: copyExample(), encoding: 'utf8', timeout: 300_000 };
+  assert.equal(execFileSync(process.execPath, ['--input-type=module', '-e', script], options), 'opening\n');
+});
 
 for (const name of browsers) {
   test(`React in ${name}`, async (t) => {

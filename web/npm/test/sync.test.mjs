@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
-import { launch, runtimes } from './support/harness.mjs';
+import { promisify } from 'node:util';
+import { transformSync } from 'esbuild';
+import { launch, project, runtimes } from './support/harness.mjs';
 import {
   addOnServer,
   addPhoto,
@@ -19,7 +24,26 @@ test('sync with a server over TLS', async (t) => {
   for (const name of runtimes) {
     await t.test(name, (t) => sharedDevice(t, server, name));
   }
+  await t.test('a script in the style of Ditto runs to its end, and exits', () => runDittoApp(server));
 });
+
+async function runDittoApp(server) {
+  const { code } = transformSync(readFileSync(join(project(), 'ditto-app.ts'), 'utf8'), { loader: 'ts' });
+  writeFileSync(
+    join(project(), 'ditto-app.js'),
+    `${code}\nconsole.log(JSON.stringify(await run(...process.argv.slice(2))));`,
+  );
+  const options = { cwd: project(), timeout: 300_000 };
+  const { stdout } = await promisify(execFile)(process.execPath, ['ditto-app.js', server.url, server.ca], options);
+  assert.deepEqual(JSON.parse(stdout.match(/^{.*/m)), {
+    error: null,
+    isServer: true,
+    status: 'Connected',
+    peer: { isDittoServer: true, hops: 1 },
+  });
+  assert.deepEqual(await server.execute('SELECT * FROM bikes'), [{ _id: 1, gears: 8 }]);
+  assert.deepEqual(await server.execute('SELECT * FROM drafts'), []);
+}
 
 /** One device through a working day. Each step builds on the one before. */
 async function sharedDevice(t, server, name) {

@@ -8,7 +8,7 @@ const MAX_CALLS = 250_000;
 const MAX_BYTES = 512 << 20;
 
 /** The watches for whose events an application waits, and which therefore keep Node's process alive as requests do. */
-const AWAITED_WATCHES = new Set(['store.observe', 'sync.start', 'sync.arrival', 'attachments.fetch']);
+const AWAITED_WATCHES = new Set(['store.observe', 'sync.start', 'sync.arrival', 'auth.login', 'attachments.fetch']);
 
 interface Call {
   readonly isRequest: boolean;

@@ -1,5 +1,6 @@
 import { encode } from '../cbor.ts';
-import type { QueryResultItem } from './result.ts';
+import { check } from '../checks.ts';
+import { QueryResultItem } from './result.ts';
 
 /** How a list of items differs from an earlier one. */
 export class Diff {
@@ -19,6 +20,8 @@ export class Differ {
 
   /** The first call reports every item as inserted. */
   diff(items: readonly QueryResultItem[]): Diff {
+    const areItems = Array.isArray(items) && items.every((item) => item instanceof QueryResultItem);
+    check(areItems, 'The argument of diff', items, 'the items of a result, not their values');
     const old = this.#previous;
     this.#previous = [...items];
     const { start, end } = equalEnds(old, items);

@@ -49,6 +49,11 @@ export class QueryResultItem<T = Untyped> {
     return { value: this.value };
   }
 
+  /** @internal What Node's `console.log` shows. */
+  [Symbol.for('nodejs.util.inspect.custom')](): { value: T } {
+    return this.toJSON();
+  }
+
   /** @internal */
   get bytes(): Uint8Array {
     return this.#part.subarray(this.#start, this.#end);

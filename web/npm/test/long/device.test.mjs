@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { browsers, launch, runtimes, until } from '../support/harness.mjs';
-import { addPhoto, awaitNames, openNotes } from '../support/notes.mjs';
+import { addPhoto, awaitNames, notesOnServer, openNotes } from '../support/notes.mjs';
 import { startServer } from '../support/server.mjs';
 import { freeze } from '../support/tabs.mjs';
 
@@ -14,6 +14,7 @@ test('a device and its server', async (t) => {
       await t.test('the operator sees it, queries it and gets its log', () => operate(server, tab, name));
       await t.test('it explains why it cannot log in', (t) => failLogins(t, server, tab));
       await t.test('it fetches a large attachment over a breaking link', (t) => fetchPhoto(t, server, tab, name));
+      await t.test('its handler approves connections', () => approve(server, tab, `${name}-guard`));
     });
   }
 });
@@ -67,6 +68,42 @@ async function failLogins(t, server, tab) {
   assert.deepEqual(await tab.run(logIn, 'login_rejected'), [true, 'credentials_rejected', '{"hello":"stranger"}']);
   const [{ remedy }] = await tab.run(() => rows("SELECT * FROM system:sync_diagnosis WHERE cause = 'login_rejected'"));
   assert.match(remedy, /auth.login/);
+}
+
+async function approve(server, tab, user) {
+  await openNotes(tab, { url: server.url, token: user, directory: user });
+  const requests = await tab.run(async (_, user) => {
+    const requests = [];
+    const denials = [
+      () => 'deny',
+      () => Promise.reject(new Error('undecided')),
+      () => true,
+      () => new Promise(() => {}),
+    ];
+    ditto.sync.stop();
+    await add(user, 'guarded');
+    ditto.presence.connectionRequestHandler = (request) => (denials[requests.push(request) - 1] ?? denials[0])();
+    ditto.sync.start();
+    await until(() => requests.length > denials.length);
+    await until(async () =>
+      (await rows('SELECT * FROM system:sync_diagnosis')).some(({ cause }) => cause === 'connection_denied'),
+    );
+    return requests;
+  }, user);
+  assert.deepEqual(await notesOnServer(server, user), []);
+
+  const [peer] = await tab.run(async (_, user) => {
+    ditto.presence.connectionRequestHandler = async () => 'allow';
+    await delivered();
+    ditto.sync.stop();
+    ditto.presence.connectionRequestHandler = () => 'deny';
+    ditto.presence.connectionRequestHandler = null;
+    ditto.sync.start();
+    await ditto.sync.whenSyncedToServer(await add(user, 'unguarded'));
+    return rows('SELECT * FROM system:peers');
+  }, user);
+  assert.equal((await notesOnServer(server, user)).length, 2);
+  assert.deepEqual([requests[0].peerKey, requests[0].connectionType], [peer._id, 'WebSocket']);
 }
 
 async function fetchPhoto(t, server, tab, name) {

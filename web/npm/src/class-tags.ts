@@ -1,0 +1,42 @@
+// A `Proxy` cannot reach private fields. Vue wraps each object of an app's state in one, unless the object has a `Symbol.toStringTag`.
+
+import { Attachment } from './attachment.ts';
+import { AttachmentFetcher } from './attachment-fetcher.ts';
+import { Authenticator } from './authenticator.ts';
+import { Ditto } from './ditto.ts';
+import { DittoEncryptionKey } from './encryption-key.ts';
+import { Observer } from './observer.ts';
+import { Presence } from './presence.ts';
+import { SmallPeerInfo } from './small-peer-info.ts';
+import { DittoStorage } from './storage.ts';
+import { Differ } from './store/differ.ts';
+import { StoreObserver } from './store/observer.ts';
+import { QueryResult, QueryResultItem } from './store/result.ts';
+import { Transaction } from './store/transaction.ts';
+import { Store } from './store.ts';
+import { Sync } from './sync.ts';
+import { SyncSubscription } from './sync-subscription.ts';
+
+const WITH_PRIVATE_STATE = {
+  Attachment,
+  AttachmentFetcher,
+  Authenticator,
+  Differ,
+  Ditto,
+  DittoEncryptionKey,
+  DittoStorage,
+  Observer,
+  Presence,
+  QueryResult,
+  QueryResultItem,
+  SmallPeerInfo,
+  Store,
+  StoreObserver,
+  Sync,
+  SyncSubscription,
+  Transaction,
+};
+
+for (const [name, type] of Object.entries(WITH_PRIVATE_STATE)) {
+  Object.defineProperty(type.prototype, Symbol.toStringTag, { value: name, configurable: true });
+}
