@@ -107,6 +107,7 @@ async function approve(server, tab, user) {
 }
 
 async function fetchPhoto(t, server, tab, name) {
+  await openNotes(tab, { url: server.url, token: name });
   const hash = await addPhoto(tab, name, 8 * 1024);
   await tab.run(() => delivered());
   const link = await server.link(t);
