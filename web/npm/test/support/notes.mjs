@@ -3,10 +3,15 @@
 /** Opens the database in a tab, and defines the globals that the tests use. The handler logs in with `globalThis.token`. */
 export function openNotes(tab, options) {
   return tab.run(
-    async ({ Ditto, DittoConfig, init }, { url, directory, token, serverCaFile, query = 'SELECT * FROM notes' }) => {
+    async (
+      { Ditto, DittoConfig, DittoEncryptionKey, init },
+      { url, directory, token, key, serverCaFile, query = 'SELECT * FROM notes' },
+    ) => {
       await globalThis.ditto?.close();
       await init();
-      const ditto = await Ditto.open(new DittoConfig('demo', { mode: 'server', url, serverCaFile }, directory));
+      const config = new DittoConfig('demo', { mode: 'server', url, serverCaFile }, directory);
+      if (key) config.encryptionKey = DittoEncryptionKey.raw(new Uint8Array(32).fill(key));
+      const ditto = await Ditto.open(config);
       const rows = async (statement) => (await ditto.store.execute(statement)).items.map((item) => item.value);
       Object.assign(globalThis, {
         ditto,
@@ -61,25 +66,34 @@ export function awaitCondition(tab, text) {
 }
 
 /** Adds a note with an attachment of random bytes, and returns their SHA-256. */
-export function addPhoto(tab, owner, kibibytes) {
+export function addPhoto(tab, owner, kibibytes, name = 'photo') {
   return tab.run(
-    async (_, [owner, kibibytes]) => {
+    async (_, [owner, kibibytes, name]) => {
       const bytes = new Uint8Array(kibibytes * 1024);
       for (let at = 0; at < bytes.length; at += 1024) {
         crypto.getRandomValues(bytes.subarray(at, at + 1024));
       }
       const hash = [...new Uint8Array(await crypto.subtle.digest('SHA-256', bytes))];
-      const note = { _id: { owner, name: 'photo' }, photo: await ditto.store.newAttachment(bytes) };
+      const note = { _id: { owner, name }, photo: await ditto.store.newAttachment(bytes) };
       await ditto.store.execute('INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS (:note)', { note });
       return hash;
     },
-    [owner, kibibytes],
+    [owner, kibibytes, name],
   );
 }
 
-export async function photoHashOnServer(server, owner) {
-  const { photo } = (await notesOnServer(server, owner)).find((note) => note.photo);
+export async function photoHashOnServer(server, owner, name = 'photo') {
+  const { photo } = (await notesOnServer(server, owner)).find(({ _id }) => _id.name === name);
   return [
     ...new Uint8Array(await crypto.subtle.digest('SHA-256', await server.call(`/api/v5/attachments/${photo.id}`))),
   ];
+}
+
+/** Waits for the note, and fetches its photo. */
+export function photoHashInTab(tab, name) {
+  return tab.run(async (_, name) => {
+    const { photo } = await until(async () => (await rows(`SELECT photo FROM notes WHERE _id.name = '${name}'`))[0]);
+    const bytes = await (await ditto.store.fetchAttachment(photo)).data();
+    return [...new Uint8Array(await crypto.subtle.digest('SHA-256', bytes))];
+  }, name);
 }

@@ -41,8 +41,7 @@ async function decideLogin(request, response) {
   response.end(JSON.stringify({ authenticated: userID !== 'stranger', clientInfo: { hello: userID }, ...grant }));
 }
 
-/** Runs the command line until the test ends, and returns the HTTP port of its `ready` line. */
-export async function startIbid(t, args) {
+function spawnIbid(args) {
   const { IBID_JAVA: java, IBID_CLASSPATH: classes, PATH } = process.env;
   if (!java || !classes) {
     throw new Error('Set IBID_JAVA to a java program, and IBID_CLASSPATH to the classes of the command line');
@@ -55,11 +54,23 @@ export async function startIbid(t, args) {
     '-cp',
     classes,
   ];
-  const common = ['--http', '127.0.0.1:0', '--api-key', KEY];
-  const child = spawn(java, [...jvm, 'io.ibid.cli.Main', ...args, ...common], { env: { PATH } });
-  const exited = once(child, 'exit');
+  const child = spawn(java, [...jvm, 'io.ibid.cli.Main', ...args], { env: { PATH } });
   child.stderr.pipe(process.stderr);
   process.on('exit', () => child.kill('SIGKILL'));
+  return child;
+}
+
+async function runIbid(...args) {
+  const [code] = await once(spawnIbid(args), 'exit');
+  if (code !== 0) {
+    throw new Error(`ibid ${args[0]} has ended with ${code}`);
+  }
+}
+
+/** Runs the command line until the test ends, and returns the HTTP port of its `ready` line. */
+export async function startIbid(t, args) {
+  const child = spawnIbid([...args, '--http', '127.0.0.1:0', '--api-key', KEY]);
+  const exited = once(child, 'exit');
   t.after(() => child.kill('SIGKILL') && exited);
   for await (const line of createInterface(child.stdout)) {
     const port = /^ready .*https?=\S*:(\d+)/.exec(line)?.[1];
@@ -70,9 +81,12 @@ export async function startIbid(t, args) {
   throw new Error(`ibid ${args[0]} has ended before it was ready`);
 }
 
-/** Options: `tls`; `database`, by default `demo`; further `args`. */
-export async function startServer(t, { tls = false, database = 'demo', args = [] } = {}) {
+/** Options: `tls`; `database`, by default `demo`; further `args`; a `backup` to restore. */
+export async function startServer(t, { tls = false, database = 'demo', args = [], backup } = {}) {
   const data = temporaryFolder();
+  if (backup) {
+    await runIbid('restore', backup, '--data', data);
+  }
   const webhook = await listen(t, http.createServer(decideLogin));
   const port = await startIbid(t, [
     ...['serve', '--data', data, '--database', database, '--peer', '127.0.0.1:0', '--dev-token', 'dev'],
@@ -112,6 +126,13 @@ export class Server {
     return JSON.parse(await this.call('/api/v5/store/execute', { statement, args })).items;
   }
 
+  /** Returns the path of the file. */
+  async backUp() {
+    const file = join(temporaryFolder(), 'backup');
+    await runIbid('backup', file, '--url', this.url, '--api-key', KEY);
+    return file;
+  }
+
   /** Returns a new link to this server, with a `url` of its own. */
   async link(t) {
     const link = new Link(this.port);
@@ -129,14 +150,15 @@ class Link {
   bytesPerSecond = Infinity;
   /** Each connection breaks after so many bytes in one direction. */
   breakAfterBytes = Infinity;
+  breakAfterMs = Infinity;
   breaks = 0;
+  connections = 0;
   bytes = 0;
-  #port;
   #isDown = false;
   #sockets = new Set();
 
   constructor(port) {
-    this.#port = port;
+    this.port = port;
   }
 
   down() {
@@ -152,8 +174,12 @@ class Link {
 
   async accept(near) {
     if (!this.#isDown) {
-      const far = net.connect({ port: this.#port, host: '127.0.0.1', noDelay: true });
+      const far = net.connect({ port: this.port, host: '127.0.0.1', noDelay: true });
       this.#sockets.add(near);
+      this.connections++;
+      if (this.breakAfterMs < Infinity) {
+        setTimeout(() => near.destroy(), this.breakAfterMs).unref();
+      }
       await Promise.race([this.#copy(near, far), this.#copy(far, near)].map((copy) => Promise.allSettled([copy])));
       this.#sockets.delete(near);
       far.destroy();
