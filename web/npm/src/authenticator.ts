@@ -15,8 +15,8 @@ export type LoginResult = { clientInfo: string | null; error: DittoError | null 
 /** Is expected to log in. `timeUntilExpiration` is in seconds, and 0 while nobody is logged in. */
 export type AuthenticationExpirationHandler = (ditto: Ditto, timeUntilExpiration: number) => unknown;
 
-/** `hasLogin` stays true when a login expires, and ends with a logout. */
-type StatusEvent = { userID: string | null; hasLogin: boolean };
+/** `logoutMs` is the time of the last logout in any tab. */
+type StatusEvent = { userID: string | null; logoutMs: number };
 
 type Question = { question: number; leftMs: number };
 
@@ -37,8 +37,9 @@ export class Authenticator {
   readonly #waits: Waits;
   readonly #observers = new Set<() => void>();
   #status: AuthenticationStatus = Object.freeze({ isAuthenticated: false, userID: null });
-  #hasLogin = false;
-  #logoutsInFlight = 0;
+  #seenLogoutMs: number | null = null;
+  /** The user for whom the running handler was called, until the next login. That user may leave while the handler fetches a token. */
+  #renews: string | null = null;
   #handler: AuthenticationExpirationHandler | null = null;
   #questions: Watch | undefined;
 
@@ -95,7 +96,9 @@ export class Authenticator {
         `login needs a token and a provider as strings, but got ${typeof token} and ${typeof provider}`,
       );
     }
-    return this.#waits.first<LoginReply>('auth.login', { token, provider }).then(
+    const args = { token, provider, renews: this.#renews, ...this.stamp() };
+    this.#renews = null;
+    return this.#waits.first<LoginReply>('auth.login', args).then(
       (reply) => ({ clientInfo: reply.clientInfo, error: loginError(reply) }),
       (thrown) => ({ clientInfo: null, error: asDittoError(thrown) }),
     );
@@ -106,9 +109,16 @@ export class Authenticator {
     requireOptionalFunction(cleanup, 'The argument of logout');
     this.#requireServer('log out');
     this.#ditto.sync.stop();
-    this.#logoutsInFlight++;
-    await this.#connection.request('auth.logout').finally(() => this.#logoutsInFlight--);
+    await this.#connection.request('auth.logout', this.stamp());
     await cleanup?.(this.#ditto);
+  }
+
+  /**
+   * The arguments by which the engine's `LastLogout` voids a call from before a logout.
+   * @internal
+   */
+  stamp(sinceMs = Date.now()): object {
+    return { sinceMs, seenLogoutMs: this.#seenLogoutMs };
   }
 
   /**
@@ -130,11 +140,13 @@ export class Authenticator {
   }
 
   async #answer({ question, leftMs }: Question): Promise<void> {
+    this.#renews = this.#status.userID;
     try {
       await this.#handler?.(this.#ditto, Math.ceil(leftMs / 1000));
     } catch (thrown) {
       Logger.error(`The expiration handler failed: ${messageOf(thrown)}`);
     }
+    this.#renews = null;
     await this.#connection
       .request('auth.handled', { question })
       .catch((thrown) => Logger.debug(`The expiration handler has outlasted its engine: ${messageOf(thrown)}`));
@@ -155,12 +167,8 @@ export class Authenticator {
     );
   }
 
-  #onStatus({ userID, hasLogin }: StatusEvent): void {
-    // A tab that was frozen learns of another tab's logout only now.
-    if (this.#hasLogin && !hasLogin && this.#logoutsInFlight === 0) {
-      this.#ditto.sync.stop();
-    }
-    this.#hasLogin = hasLogin;
+  #onStatus({ userID, logoutMs }: StatusEvent): void {
+    this.#seenLogoutMs = logoutMs;
     if (userID !== this.#status.userID) {
       this.#status = Object.freeze({ isAuthenticated: userID !== null, userID });
       for (const report of [...this.#observers]) {

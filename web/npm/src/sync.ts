@@ -44,8 +44,10 @@ export class Sync {
     if (auth.loginSupported && !auth.expirationHandler) {
       throw new DittoError('authentication/expiration-handler-missing');
     }
+    const sinceMs = Date.now();
+    const stamp = () => auth.stamp(sinceMs);
     const onLogout = () => this.stop();
-    this.#started = this.#connection.watch('sync.start', { sinceMs: Date.now() }, onLogout, (error) => {
+    this.#started = this.#connection.watch('sync.start', stamp, onLogout, (error) => {
       Logger.error(`Sync has stopped: ${error.message}`);
       this.stop();
     });

@@ -106,6 +106,22 @@ const everywhere = {
     assert.equal((await notesOnServer(server, user)).length, 1);
   },
 
+  async 'a handler that fetches its token during a logout does not log in again'({ tab, user, options }) {
+    await openNotes(tab, { ...options, token: `${user}:10` });
+    const outcome = await tab.run(async () => {
+      await new Promise((onRenewal) =>
+        ditto.auth.setExpirationHandler((_, seconds) =>
+          seconds > 0 ? new Promise(onRenewal) : ditto.auth.login(token, 'staff'),
+        ),
+      );
+      await ditto.auth.logout();
+      const ofHandler = await ditto.auth.login(token, 'staff');
+      const ofUser = await ditto.auth.login(token, 'staff');
+      return [ofHandler.error?.code, ofUser.error];
+    });
+    assert.deepEqual(outcome, ['authentication/failed-to-authenticate', null]);
+  },
+
   async 'a revoked login ends, also after a reload'({ tab, server, user, options }) {
     await openNotes(tab, options);
     await awaitCondition(tab, 'OK');
@@ -209,6 +225,31 @@ const inChromium = {
       ),
       [],
     );
+    await frozen.close();
+  },
+
+  async 'a frozen tab does not replace the next user, nor does its login in flight'({ runtime, tab, link, options }) {
+    const frozen = await runtime.tab();
+    await openNotes(tab, options);
+    await awaitCondition(tab, 'OK');
+    await openNotes(frozen, options);
+    link.bytesPerSecond = 1;
+    await frozen.run(() => {
+      globalThis.login = ditto.auth.login(token, 'staff');
+    });
+    const session = await frozen.page.createCDPSession();
+    await session.send('Page.setWebLifecycleState', { state: 'frozen' });
+    await tab.run(() => ditto.auth.logout());
+    link.bytesPerSecond = Infinity;
+    await tab.run(() => ditto.auth.login('next', 'staff'));
+    await tab.close();
+    await session.send('Page.setWebLifecycleState', { state: 'active' });
+    assert.deepEqual(
+      await frozen.run(async () => [(await login).error?.code, ditto.sync.isActive, ditto.auth.status.userID]),
+      ['authentication/failed-to-authenticate', false, 'next'],
+    );
+    await frozen.run(() => ditto.sync.start());
+    await frozen.run(() => add('next', 'own').then(delivered));
     await frozen.close();
   },
 

@@ -75,8 +75,8 @@ public final class Engine {
         folder.register(calls);
         this.store = new StoreCalls(database, loop);
         store.register(calls);
-        SyncCalls.Device signer =
-                new SyncCalls.Device(folder.deviceKey().peerKey(), folder.deviceKey()::signInDer, folder.logins());
+        SyncCalls.Device signer = new SyncCalls.Device(
+                folder.deviceKey().peerKey(), folder.deviceKey()::signInDer, folder.logins(), folder.lastLogout());
         this.sync = new SyncCalls(loop, network, database, signer, server);
         sync.register(calls);
         Value.Struct machine = options.get("machine") instanceof Value.Struct given ? given : Value.Struct.EMPTY;

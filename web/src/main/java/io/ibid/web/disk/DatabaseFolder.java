@@ -183,6 +183,10 @@ public final class DatabaseFolder implements AutoCloseable {
         return new VolumeLogins(new SmallFile(volume, "logins", cipher));
     }
 
+    public LoginStore lastLogout() {
+        return new VolumeLogins(new SmallFile(volume, "last_logout", cipher));
+    }
+
     public void register(Calls calls) {
         calls.register(
                 "storage.status",

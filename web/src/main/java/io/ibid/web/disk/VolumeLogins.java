@@ -6,7 +6,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
-/** Keeps the logins in the volume. */
+/** Keeps the logins, or the time of the last logout, in the volume. */
 record VolumeLogins(SmallFile file) implements LoginStore {
     private static final Logger LOG = Logs.of(VolumeLogins.class);
 
@@ -19,7 +19,7 @@ record VolumeLogins(SmallFile file) implements LoginStore {
             }
             return content;
         } catch (IOException e) {
-            LOG.warn("Cannot read the saved login in {}; a new login is needed: {}", this, e.getMessage());
+            LOG.warn("Cannot read the part {} of {}; a new login may be needed: {}", file.name(), this, e.getMessage());
             return null;
         }
     }

@@ -57,26 +57,27 @@ final class Account implements SocketLink.Owner {
     }
 
     private void logInAsGuest(Duration left, Runnable done) {
-        logIn(Logins.DEVELOPMENT, Logins.GUEST_TOKEN, outcome -> done.run());
+        logIn(Logins.DEVELOPMENT, Logins.GUEST_TOKEN, state.user(), outcome -> done.run());
     }
 
-    void logIn(String provider, String token, Consumer<LoginAttempt.Outcome> done) {
+    void logIn(String provider, String token, @Nullable String userAtStart, Consumer<LoginAttempt.Outcome> done) {
         LoginState begun = state;
         begun.beginAttempt(provider);
         onChanged();
         LoginAttempt attempt = new LoginAttempt(client, server, user == null ? null : user.revocations(), outcome -> {
             begun.endAttempt();
-            LoginAttempt.Outcome recorded = record(begun, outcome);
+            LoginAttempt.Outcome recorded = record(begun, outcome, userAtStart);
             onChanged();
             done.accept(recorded);
         });
         attempt.start(provider, token);
     }
 
-    private static LoginAttempt.Outcome record(LoginState state, LoginAttempt.Outcome outcome) {
+    private static LoginAttempt.Outcome record(
+            LoginState state, LoginAttempt.Outcome outcome, @Nullable String userAtStart) {
         try {
             switch (outcome) {
-                case LoginAttempt.Accepted accepted -> state.recordSuccess(accepted.login());
+                case LoginAttempt.Accepted accepted -> state.recordSuccess(accepted.login(), userAtStart);
                 case LoginAttempt.Failed failed -> state.recordFailure(failed.cause(), false);
             }
             return outcome;

@@ -9,6 +9,7 @@ import io.ibid.peer.runtime.sync.PublishedLogin;
 import io.ibid.peer.transport.login.KeptLogins;
 import io.ibid.peer.transport.login.Login;
 import io.ibid.peer.transport.login.LoginRejectedException;
+import io.ibid.peer.transport.login.LoginState;
 import io.ibid.peer.transport.login.RenewalSchedule;
 import io.ibid.peer.transport.stream.ServerAddress;
 import io.ibid.peer.transport.tls.LoginCredential;
@@ -25,6 +26,7 @@ final class Authentication implements Account.User {
     private final Loop loop;
     private final Database database;
     private final Account account;
+    private final LastLogout lastLogout;
     private final ExpirationHandlers handlers;
     private final List<Call> statusWatches = new ArrayList<>();
     private final PublishedLogin kept;
@@ -32,9 +34,11 @@ final class Authentication implements Account.User {
     private Value shownStatus = Value.NULL;
     private Timer expiryCheck = () -> {};
 
-    Authentication(ServerClient client, Database database, KeptLogins logins, ServerAddress server) {
+    Authentication(
+            ServerClient client, Database database, KeptLogins logins, LastLogout lastLogout, ServerAddress server) {
         this.loop = client.loop;
         this.database = database;
+        this.lastLogout = lastLogout;
         this.account = new Account(client, logins, server, this);
         this.handlers = new ExpirationHandlers(loop, account::state, account::retryLogin);
         database.sync().deliveries().expectServer();
@@ -59,7 +63,14 @@ final class Authentication implements Account.User {
 
     /** A watch with one event, because a page that closes waits for its requests, and a server may take long to respond. */
     private void logInFor(Call call) {
-        account.logIn(call.text("provider"), call.text("token"), outcome -> {
+        if (lastLogout.voids(call)) {
+            reply(call, null, LoginState.discarded());
+            return;
+        }
+        String userAtStart = call.arguments().get("renews") instanceof Value.Text(String user)
+                ? user
+                : account.state().user();
+        account.logIn(call.text("provider"), call.text("token"), userAtStart, outcome -> {
             switch (outcome) {
                 case LoginAttempt.Accepted accepted -> {
                     handlers.prefer(call.client());
@@ -83,9 +94,11 @@ final class Authentication implements Account.User {
     }
 
     /** Later writes belong to the next user. */
-    void logOut() {
+    void logOut(Call call) {
         handlers.clear();
         account.logOut();
+        lastLogout.record(call);
+        refreshStatus();
     }
 
     @Override
@@ -128,7 +141,7 @@ final class Authentication implements Account.User {
         String userId = login == null ? null : published.userInEffect(login.userId(), credential());
         Value status = Value.Struct.EMPTY
                 .with("userID", userId == null ? Value.NULL : Value.of(userId))
-                .with("hasLogin", Value.of(account.state().hasLogin()));
+                .with("logoutMs", Value.of(lastLogout.atMs()));
         if (!status.equals(shownStatus)) {
             shownStatus = status;
             statusWatches.forEach(call -> call.emit(status));

@@ -37,12 +37,13 @@ public final class SyncCalls implements Links {
      *
      * @param signer returns the device's signature in DER
      */
-    public record Device(String peerKey, UnaryOperator<byte[]> signer, LoginStore logins) {}
+    public record Device(String peerKey, UnaryOperator<byte[]> signer, LoginStore logins, LoginStore lastLogout) {}
 
     private final Loop loop;
     private final Database database;
     private final ServerClient client;
     private final KeptLogins logins = new KeptLogins(EncodedCredential::read);
+    private final LastLogout lastLogout;
     private final @Nullable Authentication auth;
     private final long openedAtMs;
     private final List<Call> starts = new ArrayList<>();
@@ -62,7 +63,8 @@ public final class SyncCalls implements Links {
                 new LoginProtocol(database.databaseId(), device.peerKey(), device.signer(), EncodedCredential::read));
         this.openedAtMs = loop.wallMs();
         logins.keepIn(device.logins());
-        this.auth = server == null ? null : new Authentication(client, database, logins, server);
+        this.lastLogout = new LastLogout(device.lastLogout());
+        this.auth = server == null ? null : new Authentication(client, database, logins, lastLogout, server);
     }
 
     public void register(Calls calls) {
@@ -102,6 +104,10 @@ public final class SyncCalls implements Links {
     }
 
     private void start(Call call) {
+        if (lastLogout.voids(call)) {
+            call.emit(Value.NULL);
+            return;
+        }
         boolean isTakeover = call.integer("sinceMs") < openedAtMs;
         starts.add(call);
         call.onCancel(() -> {
@@ -127,10 +133,12 @@ public final class SyncCalls implements Links {
 
     /** Stops sync for all pages, whose expiration handlers would otherwise log the user in again. The one event of a start tells them. */
     private void logOut(Call call, Authentication user) {
-        starts.forEach(start -> start.emit(Value.NULL));
-        starts.clear();
-        stopIfUnwanted();
-        user.logOut();
+        if (!lastLogout.covers(call)) {
+            starts.forEach(start -> start.emit(Value.NULL));
+            starts.clear();
+            stopIfUnwanted();
+            user.logOut(call);
+        }
         call.reply(Value.NULL);
     }
 

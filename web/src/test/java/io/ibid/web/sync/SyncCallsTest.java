@@ -81,7 +81,7 @@ class SyncCallsTest {
         Sent started = start("b");
         Sent handler = call("b", "auth.handler", "{}");
         Sent late = beginLogin();
-        call("a", "auth.logout", "{}");
+        call("a", "auth.logout", "{'sinceMs': 1}");
         respond(acceptance("ann"));
         assertThat(Json.write(late.events().getFirst())).contains("the login was discarded");
         assertThat(started.events()).hasSize(1);
@@ -89,6 +89,34 @@ class SyncCallsTest {
         engine.host.advance(60_000);
         assertThat(handler.events()).isEmpty();
         assertThat(network.sockets).singleElement().matches(socket -> socket.isClosed);
+    }
+
+    @Test
+    void a_logout_voids_only_earlier_calls_of_pages_that_have_not_seen_it() {
+        String logout = "{'sinceMs': 50, 'seenLogoutMs': 0}";
+        call("a", "auth.logout", logout);
+        logIn("ben");
+        Sent missed = call("b", "sync.start", "{'sinceMs': 49, 'seenLogoutMs': 0}");
+        Sent later = call("a", "sync.start", "{'sinceMs': 50, 'seenLogoutMs': 0}");
+        Sent withClockSetBack = call("c", "sync.start", "{'sinceMs': 1, 'seenLogoutMs': 50}");
+        call("a", "auth.logout", logout).reply();
+
+        assertThat(missed.events()).hasSize(1);
+        assertThat(later.events()).isEmpty();
+        assertThat(withClockSetBack.events()).isEmpty();
+        assertThat(Json.write(call("a", "auth.status", "{}").events().getFirst()))
+                .contains("ben");
+    }
+
+    @Test
+    void a_slow_renewal_does_not_bring_the_former_user_back() {
+        logIn("ann");
+        Sent renewal = beginLogin();
+        FakeNetwork.FakeRequest slow = network.requests.getLast();
+        logIn("ben");
+        slow.respond(200, Json.write(struct(acceptance("ann"))));
+        engine.host.settle();
+        assertThat(Json.write(renewal.events().getFirst())).contains("the login was discarded");
     }
 
     @Test

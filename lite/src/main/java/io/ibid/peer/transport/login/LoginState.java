@@ -36,9 +36,10 @@ public final class LoginState {
         return logins.valid(server);
     }
 
-    /** Whether somebody has logged in and not out. The login may have expired. */
-    public boolean hasLogin() {
-        return logins.get(server) != null;
+    /** Who has logged in and not out; null for nobody. The login may have expired. */
+    public @Nullable String user() {
+        Login last = logins.get(server);
+        return last == null ? null : last.userId();
     }
 
     /** Until a login or a named provider shows that the server is one for development, it is assumed to have a provider. */
@@ -82,12 +83,24 @@ public final class LoginState {
         return failure != null;
     }
 
-    /** @throws IbidException if the login comes too late */
-    public void recordSuccess(Login login) {
+    public static IbidException discarded() {
+        return new IbidException(
+                ErrorCode.AUTHENTICATION_FAILED,
+                "the login was discarded, because the application logged out or closed the database meanwhile");
+    }
+
+    /**
+     * @param userAtStart the {@link #user} when the attempt began
+     * @throws IbidException if the login comes too late
+     */
+    public void recordSuccess(Login login, @Nullable String userAtStart) {
         if (isClosed) {
+            throw discarded();
+        }
+        boolean isRenewal = login.userId().equals(userAtStart);
+        if (isRenewal && !login.userId().equals(user())) {
             throw new IbidException(
-                    ErrorCode.AUTHENTICATION_FAILED,
-                    "the login was discarded, because the application logged out or closed the database meanwhile");
+                    ErrorCode.AUTHENTICATION_FAILED, "the login was discarded, because the user has changed meanwhile");
         }
         logins.put(server, login);
         failure = null;

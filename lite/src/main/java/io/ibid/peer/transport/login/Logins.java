@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -334,10 +335,11 @@ public final class Logins {
      */
     public Login login(ServerAddress server, String provider, String token) throws IOException {
         Account account = locked(() -> accountAt(server));
+        Optional<String> userAtStart = locked(() -> Optional.ofNullable(account.state.user()));
         change(() -> account.state.beginAttempt(provider));
         try {
             Login login = client.login(server, provider, token, authority -> obeys(account, authority));
-            change(() -> account.state.recordSuccess(login));
+            change(() -> account.state.recordSuccess(login, userAtStart.orElse(null)));
             return login;
         } catch (IbidException refused) {
             update(() -> recordFailure(account, NetworkErrors.classify(refused)));
