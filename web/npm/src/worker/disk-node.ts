@@ -25,6 +25,7 @@ export async function openDisk(directory: string): Promise<Disk> {
     createDirectory(path);
     const isMarked = checkFormat(path);
     unlock = await lockDirectory(path);
+    checkFiles(path);
     if (!isMarked) mark(path);
     for (const name of FILE_NAMES) handles.push(openFile(path, name));
     syncDirectory(path);
@@ -60,12 +61,35 @@ function checkFormat(path: string): boolean {
     if (!fs.existsSync(join(path, 'ditto_store'))) return false;
     throw new DittoError('store/format', `${path} has the store of another SDK; ${remedy}`);
   }
-  const found = fs.readFileSync(join(path, MARKER), 'utf8').split('\n')[0]?.trim().slice(0, 100);
+  const found = fs
+    .readFileSync(join(path, MARKER), 'utf8')
+    .trim()
+    .split(/[\r\n]/)[0]
+    ?.trim()
+    .slice(0, 100);
   if (found === FORMAT) return true;
+  if (!found?.startsWith('ibid directory') || FORMAT.startsWith(found)) {
+    throw damaged(path, `the file ${MARKER} is damaged; restore it, or delete it if Node has written the folder`);
+  }
   throw new DittoError(
     'store/format',
     `${path} has the format "${found}" in its file ${MARKER}, and this SDK reads "${FORMAT}"; ${remedy}`,
   );
+}
+
+/** A folder has a mark only once it has a database, which must not silently become a new one. */
+function checkFiles(path: string): void {
+  const isEmpty = (name: string) => !fs.statSync(join(path, name), { throwIfNoEntry: false })?.size;
+  if (FILE_NAMES.every(isEmpty) && fs.readdirSync(path).some((name) => name.startsWith(PLACE))) {
+    throw damaged(
+      path,
+      `the files ${FILE_NAMES.join(', ')} are empty or missing; restore the folder from a copy, or delete it and sync again`,
+    );
+  }
+}
+
+function damaged(path: string, fault: string): DittoError {
+  return new DittoError('store/corrupt', `cannot open the database in ${path}: ${fault}`);
 }
 
 function mark(path: string): void {

@@ -5,6 +5,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.record.AttachmentId;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Reads a content that is whole here. Any thread; who reads has it pinned. */
@@ -43,6 +44,35 @@ public final class Content {
         byte[] bytes = new byte[(int) Math.clamp(head.length() - offset, 0L, (long) count)];
         try (Opened opened = open()) {
             opened.read(offset, bytes, 0);
+        }
+        return bytes;
+    }
+
+    /**
+     * As {@link #read}, for a range of whole chunks.
+     *
+     * @throws IbidException {@code store/corrupt} if a chunk does not match its hash
+     */
+    public byte[] readVerified(long offset, int count) {
+        if (offset % Shape.CHUNK_BYTES != 0 || count % Shape.CHUNK_BYTES != 0) {
+            throw new IllegalArgumentException(count + " bytes at " + offset + " are not whole chunks");
+        }
+        byte[] bytes = read(offset, count);
+        if (!head.isFile()) {
+            return bytes; // the store has checksums
+        }
+        Shape shape = new Shape(head.length());
+        Leaves leaves = new Leaves(shape);
+        TreeHash hash = new TreeHash();
+        for (int at = 0; at < bytes.length; at += Shape.CHUNK_BYTES) {
+            int chunk = (int) ((offset + at) / Shape.CHUNK_BYTES);
+            int page = Shape.page(chunk);
+            leaves.put(page, Objects.requireNonNull(table.leaves(id, page), "a whole content has its hashes"));
+            if (!leaves.isChunk(hash, chunk, bytes, at, shape.chunkBytes(chunk))) {
+                throw new IbidException(
+                        ErrorCode.STORE_CORRUPT,
+                        "The content of the attachment " + id + " is damaged in the chunk at byte " + (offset + at));
+            }
         }
         return bytes;
     }

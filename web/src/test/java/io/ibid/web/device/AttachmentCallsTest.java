@@ -112,7 +112,7 @@ class AttachmentCallsTest {
 
     private Value read(Sent pin) {
         return leader.page
-                .send("attachments.read", "{\"pin\": " + pin.id() + ", \"offset\": 0, \"count\": 1000000}")
+                .send("attachments.read", "{\"pin\": " + pin.id() + ", \"offset\": 0, \"count\": 1048576}")
                 .reply();
     }
 
