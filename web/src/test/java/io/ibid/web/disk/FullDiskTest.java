@@ -81,7 +81,7 @@ class FullDiskTest {
             int documents = 2_000 * fill(engine, 2_000, 200);
             TestCalls.Sent all = execute(engine, "EVICT FROM notes WHERE true", Value.Struct.EMPTY);
             if (all.fails()) {
-                assertThat(all.error()).contains("the disk is full");
+                assertThat(all.error()).contains("the disk is full", "LIMIT");
                 for (int left = documents; left > 0; left -= 10_000) {
                     execute(engine, "EVICT FROM notes WHERE true LIMIT 10000", Value.Struct.EMPTY)
                             .reply();

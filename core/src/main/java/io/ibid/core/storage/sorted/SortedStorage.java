@@ -274,7 +274,7 @@ public final class SortedStorage implements Storage {
             work.run();
         } catch (IOException cause) {
             hasFailed = true;
-            throw Failures.of(folder, "write to", cause);
+            throw Failures.ofWrite(folder, cause);
         } catch (RuntimeException | Error failure) {
             hasFailed = true;
             noteIfDefect(failure);
