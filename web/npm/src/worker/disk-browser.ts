@@ -1,12 +1,14 @@
 import { DittoError, messageOf } from '../errors.ts';
 import { browserCrypto } from './crypto-browser.ts';
 import { watchDeletion } from './deletion-watch.ts';
-import { closeAll, type Disk, FILE_NAMES, type Handle, HostFiles, isNoSpace } from './files.ts';
+import { closeAll, type Disk, FILE_NAMES, type Handle, HostFiles, isNoSpace, type Residence } from './files.ts';
 import { MemoryFile } from './memory-file.ts';
 
 /** The browser releases the handles of a dead worker a moment after its Web Lock. */
 const RETRY_MS = 10;
 const RETRIES = 3_000;
+
+const PLACE = 'ibid_place';
 
 const CLEARED = "the site's data was cleared, so the database starts empty, as a new device";
 
@@ -22,23 +24,30 @@ export async function openDisk(directory: string): Promise<Disk> {
   };
   try {
     const root = await opfsRoot();
-    if (root) {
-      const parent = await root.getDirectoryHandle('ibid', { create: true });
-      const folder = await parent.getDirectoryHandle(folderName(directory), { create: true });
-      for (const name of FILE_NAMES) {
-        handles.push(await acquire((await folder.getFileHandle(name, { create: true })) as OpfsFile));
-      }
-      // An uncaught error ends this worker, and its successor creates a new database.
-      watchDeletion(folder, FILE_NAMES[0], closed.signal, () => reportError(new Error(CLEARED)));
-    } else {
+    if (!root) {
       handles.push(...FILE_NAMES.map(() => new MemoryFile()));
+      return { files: new HostFiles('memory', directory, handles), crypto: browserCrypto, close };
     }
-    const files = new HostFiles(root ? 'opfs' : 'memory', directory, handles);
-    return { files, crypto: browserCrypto, close };
+    const parent = await root.getDirectoryHandle('ibid', { create: true });
+    const folder = await parent.getDirectoryHandle(folderName(directory), { create: true });
+    const residence = await residenceOf(folder);
+    for (const name of FILE_NAMES) {
+      handles.push(await acquire((await folder.getFileHandle(name, { create: true })) as OpfsFile));
+    }
+    // An uncaught error ends this worker, and its successor creates a new database.
+    watchDeletion(folder, FILE_NAMES[0], closed.signal, () => reportError(new Error(CLEARED)));
+    return { files: new HostFiles('opfs', directory, handles, residence), crypto: browserCrypto, close };
   } catch (error) {
     await close();
     throw openingError(directory, error);
   }
+}
+
+/** The mark is the modification time of an empty file. OPFS shows no other attribute, so a copy that keeps it passes for the original. */
+async function residenceOf(folder: FileSystemDirectoryHandle): Promise<Residence> {
+  const { lastModified } = await (await folder.getFileHandle(PLACE, { create: true })).getFile();
+  const place = `${PLACE} ${lastModified}`;
+  return { isAt: (mark) => mark === place, mark: () => place, settle() {} };
 }
 
 /** Different directories get different names, as they have different Web Locks. */
