@@ -8,7 +8,8 @@ import java.io.IOException
 
 /** Remembers what one database wants of an adapter. Any thread calls the methods of [DittoRadio], and the driver's thread the others. */
 internal abstract class AndroidRadio(private val driver: AndroidDriver, val listener: DittoRadio.Listener) : DittoRadio {
-    protected val links = Links(driver.linkSlots)
+    /** [run] may defer work until no link is open, so the end of the last one makes the driver reconcile. */
+    protected val links = Links(driver.linkSlots, onEmpty = { driver.thread.submit() })
     private var reported: List<Problem>? = null
 
     @Volatile

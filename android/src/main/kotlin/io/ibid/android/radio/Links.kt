@@ -4,7 +4,7 @@ import java.io.IOException
 import java.util.concurrent.Semaphore
 
 /** The links of one radio, each of which takes one of its adapter's [slots]. Thread-safe. */
-internal class Links(private val slots: Semaphore) {
+internal class Links(private val slots: Semaphore, private val onEmpty: () -> Unit) {
     private val open = mutableSetOf<Link>()
     private var refusal: String? = "the radio has not started"
 
@@ -46,5 +46,6 @@ internal class Links(private val slots: Semaphore) {
     private fun remove(link: Link) {
         open -= link
         slots.release()
+        if (open.isEmpty()) onEmpty()
     }
 }
