@@ -1,4 +1,5 @@
-import { decode, encode } from './cbor.ts';
+import { decode } from './cbor.ts';
+import { CborWriter } from './cbor-writer.ts';
 import { DittoError } from './errors.ts';
 
 /** A value whose shape only the app knows. */
@@ -17,6 +18,7 @@ export type DQLQueryArguments = { [name: string]: DQLQueryArgumentValue };
 /** The engine's limit, less the object of the arguments. */
 const MAX_DEPTH = 255;
 const MAX_STEPS_SHOWN = 12;
+const BYTE_KINDS = ['Uint8Array', 'Uint8ClampedArray', 'ArrayBuffer'];
 
 /** Returns the CBOR of a statement's arguments, or throws an error that names the invalid one. */
 export function encodeArguments(args: DQLQueryArguments | null | undefined): Uint8Array {
@@ -27,7 +29,7 @@ export function encodeArguments(args: DQLQueryArguments | null | undefined): Uin
       `The arguments of a statement must be an object, but their type is ${kind}`,
     );
   }
-  return encode(new Normalizer().value(args ?? {}));
+  return new ArgumentEncoder().encode(args ?? {});
 }
 
 /** Throws unless the statement is a string that UTF-8 can hold. */
@@ -45,31 +47,50 @@ function kindOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice('[object '.length, -1);
 }
 
-/** Copies a value into plain data. */
-class Normalizer {
+/** The value as JSON would see it. Bytes and maps keep their type, and an invalid `Date` is kept for its error. */
+function afterToJson(given: Untyped): Untyped {
+  if (typeof given !== 'object' || typeof given?.toJSON !== 'function' || Array.isArray(given)) {
+    return given;
+  }
+  const kind = kindOf(given);
+  const isKept = BYTE_KINDS.includes(kind) || kind === 'Map' || (kind === 'Date' && Number.isNaN(given.getTime()));
+  return isKept ? given : given.toJSON();
+}
+
+class ArgumentEncoder {
+  readonly #out = new CborWriter();
   readonly #path: (string | number)[] = [];
   readonly #parents: object[] = [];
 
-  value(given: Untyped): unknown {
-    switch (typeof given) {
-      case 'string':
-        return given.isWellFormed() ? given : this.#reject('has a lone surrogate');
-      case 'bigint':
-        return BigInt.asIntN(64, given) === given
-          ? given
-          : this.#reject('does not fit into a signed integer of 64 bits');
-      case 'number':
-      case 'boolean':
-      case 'undefined':
-        return given;
-      case 'object':
-        return given === null ? null : this.#nested(given);
-      default:
-        return this.#reject(`is a ${typeof given}`);
+  encode(args: object): Uint8Array {
+    this.#value(afterToJson(args));
+    return this.#out.toBytes();
+  }
+
+  #value(given: Untyped): void {
+    if (typeof given === 'string') {
+      if (!this.#out.tryString(given)) {
+        this.#reject('has a lone surrogate');
+      }
+    } else if (typeof given === 'number') {
+      this.#out.number(given);
+    } else if (typeof given === 'boolean') {
+      this.#out.boolean(given);
+    } else if (typeof given === 'bigint') {
+      if (BigInt.asIntN(64, given) !== given) {
+        this.#reject('does not fit into a signed integer of 64 bits');
+      }
+      this.#out.bigint(given);
+    } else if (given == null) {
+      this.#out.null();
+    } else if (typeof given === 'object') {
+      this.#nested(given);
+    } else {
+      this.#reject(`is a ${typeof given}`);
     }
   }
 
-  #nested(given: object): unknown {
+  #nested(given: object): void {
     if (this.#parents.includes(given)) {
       this.#reject('contains itself');
     }
@@ -77,51 +98,61 @@ class Normalizer {
       this.#reject(`is nested deeper than ${MAX_DEPTH} levels`);
     }
     this.#parents.push(given);
-    const plain = this.#object(given);
-    this.#parents.pop();
-    return plain;
-  }
-
-  #object(given: Untyped): unknown {
     if (Array.isArray(given)) {
-      return [...given].map((element, index) => this.#child(index, element) ?? null);
+      this.#elements(given);
+    } else {
+      this.#object(given);
     }
+    this.#parents.pop();
+  }
+
+  #elements(given: unknown[]): void {
+    const { length } = given;
+    this.#out.startArray(length);
+    for (let index = 0; index < length; index++) {
+      this.#child(index, afterToJson(given[index]));
+    }
+  }
+
+  #object(given: Untyped): void {
     const kind = Object.getPrototypeOf(given) === Object.prototype ? 'Object' : kindOf(given);
-    if (kind === 'Uint8Array' || kind === 'Uint8ClampedArray' || kind === 'ArrayBuffer') {
-      return new Uint8Array(given);
-    }
-    if (kind === 'Date' && Number.isNaN(given.getTime())) {
+    if (kind === 'Object') {
+      const names = Object.keys(given);
+      this.#fields(
+        names,
+        names.map((name) => afterToJson(given[name])),
+      );
+    } else if (kind === 'Map') {
+      this.#fields([...given.keys()], [...given.values()].map(afterToJson));
+    } else if (BYTE_KINDS.includes(kind)) {
+      this.#out.bytes(new Uint8Array(given));
+    } else if (kind === 'Date' && Number.isNaN(given.getTime())) {
       this.#reject('is an invalid Date');
+    } else if (typeof given.toJSON === 'function') {
+      // Another object's `toJSON` has returned this one.
+      this.#value(given.toJSON());
+    } else {
+      this.#reject(`has the type ${kind}, which a document cannot hold`);
     }
-    if (kind === 'Map') {
-      return this.#fields([...given.keys()], (name) => given.get(name));
-    }
-    const json = typeof given.toJSON === 'function' ? given.toJSON() : given;
-    if (json !== given) {
-      return this.value(json);
-    }
-    return kind === 'Object'
-      ? this.#fields(Object.keys(given), (name) => given[name])
-      : this.#reject(`has the type ${kind}, which a document cannot hold`);
   }
 
-  #fields(names: unknown[], read: (name: string) => unknown): object {
-    // Without a prototype, `__proto__` is a name like any other. But such objects are slower.
-    const fields = names.includes('__proto__') ? Object.create(null) : {};
-    for (const name of names) {
-      if (typeof name !== 'string' || !name.isWellFormed()) {
-        this.#reject('has a key that is not a well-formed string');
+  #fields(names: unknown[], values: unknown[]): void {
+    this.#out.startMap(values.reduce((size: number, value) => (value === undefined ? size : size + 1), 0));
+    for (let index = 0; index < names.length; index++) {
+      const name = names[index];
+      if (values[index] !== undefined) {
+        if (typeof name !== 'string' || !this.#out.tryString(name)) {
+          this.#reject('has a key that is not a well-formed string');
+        }
+        this.#child(name, values[index]);
       }
-      fields[name] = this.#child(name, read(name));
     }
-    return fields;
   }
 
-  #child(step: string | number, value: unknown): unknown {
+  #child(step: string | number, value: unknown): void {
     this.#path.push(step);
-    const plain = this.value(value);
+    this.#value(value);
     this.#path.pop();
-    return plain;
   }
 
   #reject(problem: string): never {

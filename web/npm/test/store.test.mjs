@@ -37,6 +37,24 @@ test('values come back as they were written', async () => {
   assert.deepEqual((await stored(doc)).value, doc);
 });
 
+test('arguments keep their value on both sides of each size of a CBOR head', async () => {
+  const sizes = [23, 24, 255, 256, 257, 65_535, 65_536];
+  const integers = [...sizes, 2 ** 32 - 1, 2 ** 32].flatMap((size) => [size, -1 - size]);
+  const echo = async (value) => (await rows('SELECT :value AS echoed FROM system:dual', { value }))[0].echoed;
+  assert.deepEqual(await echo(integers), integers);
+  assert.deepEqual(await echo(integers.map(BigInt)), integers);
+  for (const size of sizes) {
+    const list = Array.from({ length: size }, (_, index) => index / 2);
+    const value = ['a'.repeat(size), 'é'.padStart(size), Uint8Array.from(list), list, { ...list }];
+    assert.deepEqual(await echo(value), value);
+  }
+});
+
+test('toJSON may omit its field, or return a Date', async () => {
+  const doc = { _id: 'json', omitted: { toJSON() {} }, date: { toJSON: () => new Date(0) } };
+  assert.deepEqual((await stored(doc)).value, { _id: 'json', date: '1970-01-01T00:00:00.000Z' });
+});
+
 test('other values are converted as in JSON', async () => {
   const shared = { a: 1 };
   const list = [undefined, Number.NaN, 1 / 0, new Date(0), 5n, new Map([['a', 1]]), shared, shared];
