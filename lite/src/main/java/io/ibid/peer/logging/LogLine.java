@@ -4,7 +4,6 @@ import io.ibid.core.value.Json;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.OffsetDateTime;
-import java.time.format.DateTimeFormatter;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.Level;
 
@@ -15,7 +14,19 @@ public record LogLine(
         String target,
         String message,
         @Nullable Throwable failure) {
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSSSSSxxx");
+    /** Such as {@code 2026-01-31T09:05:00.000120+00:00}. A {@code DateTimeFormatter} would add the JDK's calendars to the Wasm. */
+    private String timestamp() {
+        String offset = time.getOffset().getTotalSeconds() == 0
+                ? "+00:00"
+                : time.getOffset().getId();
+        return time.toLocalDate() + "T" + padded(time.getHour(), 2) + ":" + padded(time.getMinute(), 2) + ":"
+                + padded(time.getSecond(), 2) + "." + padded(time.getNano() / 1_000, 6) + offset;
+    }
+
+    private static String padded(int number, int width) {
+        String digits = Integer.toString(number);
+        return "0".repeat(width - digits.length()) + digits;
+    }
 
     String levelName() {
         return switch (level) {
@@ -29,7 +40,7 @@ public record LogLine(
 
     /** For people: one line, and the stack of a failure below it. */
     String text() {
-        return TIME.format(time) + " " + levelName() + " " + target + ": " + messageWithFailure();
+        return timestamp() + " " + levelName() + " " + target + ": " + messageWithFailure();
     }
 
     String messageWithFailure() {
@@ -40,7 +51,7 @@ public record LogLine(
     public String json() {
         StringBuilder out = new StringBuilder(160);
         out.append("{\"time\":");
-        Json.appendText(out, TIME.format(time));
+        Json.appendText(out, timestamp());
         out.append(",\"level\":");
         Json.appendText(out, levelName());
         out.append(",\"target\":");

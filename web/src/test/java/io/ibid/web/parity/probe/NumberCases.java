@@ -204,6 +204,8 @@ final class NumberCases {
                 () -> zoned.get().withDayOfYear(90).toString(),
                 () -> night.atZone(ZoneId.of(zone)).toString(),
                 far::toString,
+                () -> instant.truncatedTo(ChronoUnit.MINUTES) + " " + instant.truncatedTo(ChronoUnit.SECONDS) + " "
+                        + far.plusNanos(amount),
                 () -> utc.plus(amount, unit).toInstant().toEpochMilli(),
                 () -> unit.between(utc, zoned.get()),
                 utc::getDayOfYear,
