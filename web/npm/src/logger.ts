@@ -1,6 +1,6 @@
 import { check, requireOptionalFunction } from './checks.ts';
 import { type DittoError, messageOf } from './errors.ts';
-import { fileError, nodeFiles } from './node-files.ts';
+import { fileError, isNode, nodeFiles } from './node-files.ts';
 
 export type LogLevel = 'Error' | 'Warning' | 'Info' | 'Debug' | 'Verbose';
 export type CustomLogCallback = (logLevel: LogLevel, message: string) => void;
@@ -19,7 +19,7 @@ let inCallback = false;
 /** Called when `Verbose` is turned on or off. Engines always send the other levels, for the export. */
 export const levelListeners = new Set<() => void>();
 
-/** The log of the library and of its engine, one for a page or a process. Lines go to the console, the callback and the log file. */
+/** The log of the library and of its engine, one for a page or a process. Lines go to the console (in Node, standard error), the callback and the log file. */
 export class Logger {
   static enabled = true;
 
@@ -76,7 +76,7 @@ export class Logger {
     const isShown = rank(level) <= rank(minimum) && Logger.enabled;
     remember(level, String(message));
     if (isShown) {
-      console[CONSOLE[level]](`[ibid] ${message}`);
+      console[consoleMethod(level)](`[ibid] ${message}`);
       appendToFile(level, message);
       passToCallback(level, message);
     }
@@ -130,6 +130,11 @@ function traceOf(thrown: unknown): string {
 export function logFailure(operation: string): (error: DittoError) => void {
   return (error) =>
     Logger.log(error.code === 'store/closed' ? 'Debug' : 'Error', `${operation} failed: ${error.message}`);
+}
+
+/** In Node only `error` and `warn` write to standard error. Standard output belongs to the program. */
+function consoleMethod(level: LogLevel): (typeof CONSOLE)[LogLevel] {
+  return isNode() && level !== 'Error' ? 'warn' : CONSOLE[level];
 }
 
 function rank(level: LogLevel): number {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -26,6 +26,15 @@ test('require and import give the same classes', () => {
 test('a loader that cannot require an ES module, such as Jest, gets CommonJS', () => {
   const script = "require('@ibid/sdk').Ditto.open().then(() => console.log('opened'))";
   assert.match(run(process.execPath, '--no-experimental-require-module', '-e', script), /opened/);
+});
+
+test('the log goes to standard error, and leaves standard output to the program', () => {
+  const script = `const { Logger } = require('@ibid/sdk');
+    Logger.minimumLogLevel = 'Verbose';
+    for (const level of ['Error', 'Warning', 'Info', 'Debug', 'Verbose']) Logger.log(level, 'a line');`;
+  const { stdout, stderr } = spawnSync(process.execPath, ['-e', script], { cwd: project(), encoding: 'utf8' });
+  assert.equal(stdout, '');
+  assert.equal(stderr.match(/a line/g).length, 5);
 });
 
 test('an old Node is named', () => {
