@@ -19,7 +19,7 @@ const WASM_MAGIC = '0061736d';
 const REMEDIES = {
   browser:
     "Serve the package's dist/ibid.wasm and dist/ibid-worker.js beside its script. For Vite's development server, list the package in optimizeDeps.exclude",
-  node: 'A bundle for Node must leave @ibid/sdk external (in Next.js: serverExternalPackages)',
+  node: "A bundle for Node must leave @ibid/sdk external, and be deployed with the package's folder dist",
 };
 
 // A window of Electron has Node's `process`, but no worker threads.

@@ -1,4 +1,5 @@
 import { names, type PageProbe, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
+import { locateAsset } from './assets.ts';
 import { download, type Platform, type WorkerHandle } from './platform.ts';
 
 /** A module that declares one struct type, which is valid only with Wasm GC. */
@@ -6,11 +7,6 @@ const GC_PROBE = Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, 1, 3, 1, 0x5f, 0
 
 /** The URLs from which a worker may start, best first. */
 let scripts: string[] = [];
-
-/** Before version 8, Vite's development server moves a package's code to its cache, and leaves the other files behind. */
-function outsideViteCache(url: URL): URL {
-  return new URL(url.href.replace('/node_modules/.vite/deps/', '/node_modules/@ibid/sdk/dist/'));
-}
 
 class BrowserWorker implements WorkerHandle {
   readonly #start: Start;
@@ -127,11 +123,12 @@ export const browser: Platform = {
   },
 
   // Bundlers recognise `new URL(literal, import.meta.url)`, and copy the file.
-  readWasm: (location) => download(location ?? outsideViteCache(new URL('./ibid.wasm', import.meta.url))),
+  readWasm: async (location) =>
+    download(location ?? (await locateAsset('ibid.wasm', new URL('./ibid.wasm', import.meta.url)))),
 
   /** A copy of the script serves when the package is on another origin, and when a worker restarts offline or after an update of the site. */
   async prepare() {
-    const url = outsideViteCache(new URL('./ibid-worker.js', import.meta.url));
+    const url = await locateAsset('ibid-worker.js', new URL('./ibid-worker.js', import.meta.url));
     const copy = URL.createObjectURL(new Blob([await download(url)], { type: 'text/javascript' }));
     scripts = url.origin === globalThis.origin ? [url.href, copy] : [copy];
   },

@@ -7,12 +7,21 @@ import { browsers, launch, until } from '../support/harness.mjs';
 import { project, readmeExample, serve, temporaryFolder } from '../support/project.mjs';
 import { incrementIn, openCounter } from '../support/tabs.mjs';
 
+const DIST = 'node_modules/@ibid/sdk/dist';
+
 /** A project whose page runs the README's example, with the package imported from `specifier`. */
 function exampleApp(specifier = '@ibid/sdk') {
   const root = temporaryFolder();
   cpSync(project(), root, { recursive: true });
   writeFileSync(join(root, 'index.html'), '<!doctype html><script type="module" src="./main.js"></script>');
   writeFileSync(join(root, 'main.js'), readmeExample().replace('@ibid/sdk', specifier));
+  return root;
+}
+
+/** The same project, after a bundler has moved the package's script away from its other files. */
+function appWithScriptIn(folder) {
+  const root = exampleApp(`./${folder}/sdk.js`);
+  cpSync(join(root, DIST, 'index.js'), join(root, folder, 'sdk.js'));
   return root;
 }
 
@@ -26,15 +35,29 @@ for (const name of browsers) {
       await tab.close();
     }
 
-    await t.test("Vite's development server", async (t) => {
-      const server = await createServer({
-        root: exampleApp(),
-        logLevel: 'warn',
-        server: { host: '127.0.0.1', port: 0 },
-      });
+    async function assertRunsInVite(t, config) {
+      const server = await createServer({ ...config, logLevel: 'warn', server: { host: '127.0.0.1', port: 0 } });
       t.after(() => server.close());
       await server.listen();
       await assertExampleRuns(server.resolvedUrls.local[0]);
+    }
+
+    await t.test("Vite's development server", (t) => assertRunsInVite(t, { root: exampleApp() }));
+
+    await t.test('a script that is alone in any cache, as Vite 6 and 7 leave it', (t) =>
+      assertRunsInVite(t, { root: appWithScriptIn('node_modules/.cache/vite/deps'), base: '/app/' }),
+    );
+
+    await t.test('a script that is alone in the default cache, as Vite 5 leaves it', async (t) => {
+      await assertExampleRuns(await serve(t, { root: appWithScriptIn('node_modules/.vite/deps') }));
+    });
+
+    await t.test('URLs of assets that have no origin, as Next.js writes them', async (t) => {
+      const root = exampleApp('./bundle.js');
+      const script = readFileSync(join(root, DIST, 'index.js'), 'utf8');
+      const bundle = script.replace(/new URL\("\.(.[\w.-]+)", ?import\.meta\.url\)/g, `({ href: '/${DIST}$1' })`);
+      writeFileSync(join(root, 'bundle.js'), bundle);
+      await assertExampleRuns(await serve(t, { root }));
     });
 
     await t.test("Vite's build, below a path", async (t) => {
@@ -45,7 +68,7 @@ for (const name of browsers) {
 
     await t.test('another origin', async (t) => {
       const other = await serve(t, { headers: { 'access-control-allow-origin': '*' } });
-      await assertExampleRuns(await serve(t, { root: exampleApp(`${other}/node_modules/@ibid/sdk/dist/index.js`) }));
+      await assertExampleRuns(await serve(t, { root: exampleApp(`${other}/${DIST}/index.js`) }));
     });
 
     await t.test('a policy that forbids the engine is named', async (t) => {
@@ -84,7 +107,7 @@ for (const name of browsers) {
       await incrementIn(old);
       const version = await old.run(({ Ditto }) => Ditto.VERSION);
       for (const script of ['index.js', 'ibid-worker.js']) {
-        const file = join(root, 'node_modules/@ibid/sdk/dist', script);
+        const file = join(root, DIST, script);
         writeFileSync(file, readFileSync(file, 'utf8').replaceAll(`"${version}"`, '"99.0.0"'));
       }
       await old.run(({ Ditto }) => Ditto.open(ditto.config).then((second) => second.close()));
