@@ -53,6 +53,7 @@ export class Store implements QueryExecuting {
     this.#connection = connection;
     this.#writes = new WriteRequests(connection);
     keepSettings(connection);
+    answerPings(connection);
   }
 
   /** The observers of this instance that are not cancelled. */
@@ -137,7 +138,7 @@ export class Store implements QueryExecuting {
    *
    * The writes of all tabs wait for a read-write transaction, so `scope` must not await a write of the store itself. The error
    * `store/transaction-timeout` means that nothing was written, and that the transaction may be run again: it was idle for
-   * `transaction_idle_timeout_seconds`, or the tab that ran the database went away.
+   * `transaction_idle_timeout_seconds`, this page hung for 5 s while another tab waited, or the tab that ran the database went away.
    */
   async transaction<T = Untyped>(
     scope: (transaction: Transaction) => T | Promise<T>,
@@ -215,4 +216,10 @@ function keepSettings(connection: Connection): void {
     },
     (error) => Logger.error(`Restoring the system parameters failed: ${error.message}`),
   );
+}
+
+/** Shows the engine that this page runs, while a transaction of it holds the write lock. */
+function answerPings(connection: Connection): void {
+  const onError = (error: DittoError) => Logger.debug(`Answering the engine's pings failed: ${error.message}`);
+  connection.watch('page.pings', {}, () => connection.request('page.pong').catch(onError), onError);
 }

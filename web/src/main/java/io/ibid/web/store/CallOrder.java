@@ -68,6 +68,10 @@ final class CallOrder {
         return clients.containsKey(client);
     }
 
+    boolean hasCallsOfOthers(String client) {
+        return clients.size() > (hasCalls(client) ? 1 : 0);
+    }
+
     /** Runs the client's waiting reads ahead of its writes. */
     void releaseReads(String name) {
         Client client = clients.get(name);

@@ -39,8 +39,16 @@ final class SharedSettings implements Settings {
     void watch(Call call) {
         watches.add(call);
         call.onCancel(() -> watches.remove(call));
-        if (call.arguments().get("changes") instanceof Value.Binary cbor
-                && Cbor.decode(cbor.bytes()) instanceof Value.Struct copy) {
+        merge(call.arguments().get("changes"));
+    }
+
+    Value copy() {
+        return new Value.Binary(Cbor.encode(Value.Struct.of(changes)));
+    }
+
+    /** Applies the changes of a {@link #copy} that are newer than this leader's. */
+    void merge(Value encoded) {
+        if (encoded instanceof Value.Binary cbor && Cbor.decode(cbor.bytes()) instanceof Value.Struct copy) {
             for (int i = 0; i < copy.size(); i++) {
                 restore(copy.name(i), (Value.Struct) copy.value(i));
             }
@@ -76,7 +84,7 @@ final class SharedSettings implements Settings {
 
     private void publish() {
         database.parametersChanged();
-        Value copy = new Value.Binary(Cbor.encode(Value.Struct.of(changes)));
+        Value copy = copy();
         watches.forEach(watch -> watch.emit(copy));
     }
 

@@ -30,6 +30,7 @@ public final class StoreCalls {
     private final Loop loop;
     private final StatementRunner runner;
     private final StatementWarnings warnings = new StatementWarnings();
+    private final PagePings pings = new PagePings();
     private final CallOrder order;
     private final Writes writes;
     private final SharedSettings settings;
@@ -45,7 +46,7 @@ public final class StoreCalls {
         this.order = new CallOrder(loop);
         this.writes = new Writes(database, loop);
         this.settings = new SharedSettings(database, loop);
-        this.transactions = new Transactions(runner, loop, writes, order, warnings);
+        this.transactions = new Transactions(runner, loop, writes, order, warnings, pings);
         this.observers = new Observers(runner, loop, order, warnings);
     }
 
@@ -59,6 +60,8 @@ public final class StoreCalls {
         calls.register("transaction.execute", transactions::execute);
         calls.register("transaction.commit", transactions::commit);
         calls.register("transaction.rollback", transactions::rollBack);
+        calls.register("page.pings", pings::watch);
+        calls.register("page.pong", pings::onPong);
         calls.onDisconnect(client -> {
             transactions.rollBackAllOf(client::equals);
             writes.receipts().trim(order::hasCalls);
@@ -83,7 +86,7 @@ public final class StoreCalls {
             case TARGET -> mutate(call, run);
             case SCHEMA, ADVISED_SCHEMA -> changeIndexes(call, run);
             // A parameter is in force at once, so that no later call escapes it, such as the start of sync.
-            case SETTINGS -> answer(call, run, () -> run.finish(run.configure(settings), 0));
+            case SETTINGS -> configure(call, run);
             case PROCEDURES -> answer(call, run, () -> run.finish(run.call(StoreCalls::refuseSupportBundle), 0));
         }
     }
@@ -100,6 +103,25 @@ public final class StoreCalls {
         } catch (RuntimeException | Error e) {
             run.fail(e);
             call.fail(e);
+        }
+    }
+
+    /** The receipt of a change has a copy of the settings, because the retry may reach a leader to which no page has brought them. */
+    private void configure(Call call, StatementRun run) {
+        Value.Struct earlier = call.flag("isRetry") ? writes.receipts().find(call) : null;
+        if (earlier != null && earlier.get("settings") instanceof Value.Binary copy) {
+            settings.merge(copy);
+            run.finish();
+            Replies.send(call, earlier);
+            return;
+        }
+        Value before = settings.copy();
+        Value.Struct reply = replyOf(call, run, () -> run.configure(settings));
+        Value after = settings.copy();
+        if (after.equals(before)) {
+            Replies.send(call, reply);
+        } else {
+            writes.answer(call, reply.with("settings", after));
         }
     }
 

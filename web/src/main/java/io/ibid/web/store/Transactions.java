@@ -22,15 +22,17 @@ import io.ibid.web.engine.Call;
 import io.ibid.web.engine.Loop;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The transactions of pages, which stay open across messages. One is rolled back when its client disconnects or its lease expires, and dies with
- * its leader. Its token is random, so that no other leader takes it for one of its own.
+ * The transactions of pages, which stay open across messages. One is rolled back when its client disconnects, its lease expires, or its page
+ * hangs while another waits. It dies with its leader. Its token is random, so that no other leader takes it for one of its own.
  */
 final class Transactions {
     /** A callback that is idle for this long may be waiting for a call that waits for its transaction. */
@@ -58,15 +60,26 @@ final class Transactions {
     private final CallOrder order;
     private final StatementWarnings warnings;
     private final ContentWrites contents;
+    private final PagePings pings;
     private final Map<Key, Phase> open = new HashMap<>();
 
-    Transactions(StatementRunner runner, Loop loop, Writes writes, CallOrder order, StatementWarnings warnings) {
+    /** The transactions that wait for the write lock. */
+    private final Set<Key> queued = new LinkedHashSet<>();
+
+    Transactions(
+            StatementRunner runner,
+            Loop loop,
+            Writes writes,
+            CallOrder order,
+            StatementWarnings warnings,
+            PagePings pings) {
         this.database = runner.database();
         this.loop = loop;
         this.runner = runner;
         this.writes = writes;
         this.order = order;
         this.warnings = warnings;
+        this.pings = pings;
         this.contents = new ContentWrites(database, loop);
         database.writer().routeContentsTo(contents);
     }
@@ -82,6 +95,7 @@ final class Transactions {
         }
         LockRequest request = new LockRequest(call, key, options.who(), guardNesting(call));
         order.submit(call, CallOrder.Access.WRITE, finished -> {
+            queued.add(key);
             database.writer().request(request);
             finished.run();
         });
@@ -173,7 +187,7 @@ final class Transactions {
                 ? Lease.expired()
                 : new IbidException(
                         ErrorCode.STORE_TRANSACTION_TIMEOUT,
-                        "The transaction was rolled back, because this tab or the one that ran the database was closed or suspended. Run it again");
+                        "The transaction was rolled back, because this tab or the one that ran the database was closed, suspended or unresponsive. Run it again");
     }
 
     void rollBack(Call call) {
@@ -218,6 +232,7 @@ final class Transactions {
         private final Lease lease = new Lease(loop::nanoTime);
         private final List<NestedWrite> nested = new ArrayList<>();
         private Timers.Timer idleTimer = () -> {};
+        private Timers.Timer pingTimer = () -> {};
 
         LockRequest(Call call, Key key, String who, BooleanSupplier isRejected) {
             this.call = call;
@@ -229,7 +244,13 @@ final class Transactions {
         @Override
         public void granted() {
             loop.execute(() -> {
+                queued.remove(key);
                 if (isRejected.getAsBoolean()) {
+                    database.writer().release();
+                    return;
+                }
+                if (hangsWhileOthersWait()) {
+                    call.fail(rolledBack(null));
                     database.writer().release();
                     return;
                 }
@@ -237,9 +258,26 @@ final class Transactions {
                         database.store().head().transaction(database.settings().writing());
                 contents.onBegin(transaction);
                 lease.start();
+                pingTimer = loop.after(PagePings.INTERVAL_MS, this::checkPage);
                 onActivity();
                 opened(call, key, new Writing(TransactionScope.writing(runner, transaction, lease), transaction, this));
             });
+        }
+
+        private void checkPage() {
+            pings.ping(key.client());
+            if (hangsWhileOthersWait()) {
+                rollBack(key);
+            } else {
+                pingTimer = loop.after(PagePings.INTERVAL_MS, this::checkPage);
+            }
+        }
+
+        private boolean hangsWhileOthersWait() {
+            String client = key.client();
+            return pings.hangs(client)
+                    && (order.hasCallsOfOthers(client)
+                            || queued.stream().anyMatch(next -> !next.client().equals(client)));
         }
 
         void onActivity() {
@@ -260,6 +298,7 @@ final class Transactions {
 
         void end(LoopWrite write) {
             idleTimer.cancel();
+            pingTimer.cancel();
             write.perform();
             contents.onEnd();
         }

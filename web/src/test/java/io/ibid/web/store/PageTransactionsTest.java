@@ -72,6 +72,39 @@ class PageTransactionsTest {
     }
 
     @Test
+    void a_page_that_hangs_loses_its_transactions_once_another_tab_waits() {
+        tabs.send("a", "page.pings", Value.Struct.EMPTY);
+        Value.Struct transaction = beginAndInsert();
+        Sent queued = tabs.send("a", "transaction.begin", Value.Struct.EMPTY);
+        Sent own = tabs.execute(INSERT);
+        tabs.leader.host.advance(30_000);
+        assertThat(own.hasEnded()).isFalse();
+
+        Sent other = tabs.send("b", "transaction.begin", Value.Struct.EMPTY);
+        tabs.leader.host.advance(1_000);
+        assertThat(other.hasEnded()).isTrue();
+        tabs.leader.page.disconnect("b");
+        assertThat(queued.error()).startsWith(ROLLED_BACK);
+        assertThat(commit(transaction).error()).startsWith(ROLLED_BACK);
+        assertThat(Tabs.n(tabs.execute(COUNT))).isEqualTo(1);
+    }
+
+    @Test
+    void a_page_keeps_its_transaction_while_it_answers_pings() {
+        Sent pings = tabs.send("a", "page.pings", Value.Struct.EMPTY);
+        beginAndInsert();
+        Sent other = tabs.execute("b", INSERT);
+        for (int i = 1; i <= 4; i++) {
+            tabs.leader.host.advance(5_000);
+            assertThat(pings.events()).hasSize(i);
+            tabs.send("a", "page.pong", Value.Struct.EMPTY).reply();
+        }
+        assertThat(other.hasEnded()).isFalse();
+        tabs.leader.host.advance(6_000);
+        assertThat(other.hasEnded()).isTrue();
+    }
+
+    @Test
     void a_nested_write_follows_the_transaction_unless_the_callback_waits_for_it() {
         Value.Struct transaction = beginAndInsert();
         Sent awaited = nested(INSERT);

@@ -52,6 +52,33 @@ class StoreCallsTest {
     }
 
     @Test
+    void a_retried_change_of_a_setting_is_in_force_but_undoes_no_later_one() {
+        Sent watch = tabs.send("b", "store.settings", Value.Struct.EMPTY);
+        Sent first = tabs.execute("ALTER SYSTEM SET tombstone_ttl_hours = 5");
+        tabs.execute("b", "ALTER SYSTEM SET tombstone_ttl_hours = 7");
+        Value newest = watch.events().getLast();
+
+        tabs.cutPower(1);
+        tabs.send("b", "store.settings", Value.Struct.EMPTY.with("changes", newest));
+        assertThat(tabs.resend(first).reply()).isEqualTo(first.reply());
+        assertThat(tombstoneTtlHours()).isEqualTo(Value.of(7));
+
+        // No page brings a copy to this leader.
+        tabs.cutPower(1);
+        tabs.resend(first).reply();
+        assertThat(tombstoneTtlHours()).isEqualTo(Value.of(5));
+    }
+
+    private Value tombstoneTtlHours() {
+        return tabs.leader
+                .engine
+                .database()
+                .parameters()
+                .show("tombstone_ttl_hours")
+                .value();
+    }
+
+    @Test
     void separate_reads_differ_by_id_and_by_content() {
         Differ differ = new Differ();
         tabs.execute("INSERT INTO c DOCUMENTS ({'_id': 1, 'n': 1}), ({'_id': 2, 'n': 1}), ({'_id': 3, 'n': 1})")
