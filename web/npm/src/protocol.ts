@@ -28,7 +28,7 @@ export interface Start {
   /** `OpenOptions` as CBOR. */
   options: Uint8Array;
   wasm: Uint8Array<ArrayBuffer> | WebAssembly.Module;
-  /** The page ends a leading worker that leaves another tab without an answer for this long. */
+  /** The page ends a leading worker that shows another tab no progress for this long. */
   maxSilenceSeconds: number;
 }
 
@@ -69,7 +69,11 @@ export type ToPage =
 
 /** Between followers and the leader's page, once its worker has missed a heartbeat. */
 export type PageProbe =
-  { type: 'ping'; silentSeconds: number } | { type: 'pong' } | Extract<ToPage, { type: 'deposed' }>;
+  | { type: 'ping'; silentSeconds: number }
+  | { type: 'pong' }
+  /** From the leader's worker, during a long task. `followers` are the workers whose call it may be running. */
+  | { type: 'working'; seconds: number; followers: string[] }
+  | Extract<ToPage, { type: 'deposed' }>;
 
 /** Names of Web Locks and broadcast channels. Every version must use the same, so that versions notice each other. */
 export const names = {

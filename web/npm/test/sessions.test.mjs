@@ -97,9 +97,9 @@ test('each successor of a silent leader gets more time, until the request fails'
     },
   };
   const client = new Client(platform, { directory: 'shop' });
-  await assert.rejects(client.request('store.execute'), /no tab for 270 s.*once or not at all/);
+  await assert.rejects(client.request('store.execute'), /no tab for 90 s.*once or not at all/);
   await client.close();
-  assert.deepEqual(limits, [30, 90, 270]);
+  assert.deepEqual(limits, [10, 30, 90]);
 });
 
 test('repeated crashes end the calls that never get an answer', () => {

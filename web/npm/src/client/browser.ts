@@ -20,8 +20,13 @@ class BrowserWorker implements WorkerHandle {
     this.#receive = receive;
     this.#load(scripts);
     this.#pings = new BroadcastChannel(names.pageChannel(start.worker));
-    this.#pings.onmessage = ({ data }: MessageEvent<PageProbe>) =>
-      data.type === 'ping' && this.#onPing(data.silentSeconds);
+    this.#pings.onmessage = ({ data }: MessageEvent<PageProbe>) => {
+      if (data.type === 'ping') {
+        this.#onPing(data.silentSeconds);
+      } else if (data.type === 'working') {
+        this.#onLongTask(data.seconds, data.followers);
+      }
+    };
   }
 
   post(message: ToWorker): void {
@@ -39,6 +44,24 @@ class BrowserWorker implements WorkerHandle {
     if (silentSeconds < this.#start.maxSilenceSeconds) {
       this.#pings.postMessage({ type: 'pong' } satisfies PageProbe);
     } else {
+      this.#depose(silentSeconds);
+    }
+  }
+
+  /** Only a restart ends an endless statement whose tab has gone. */
+  async #onLongTask(seconds: number, followers: string[]): Promise<void> {
+    if (seconds >= this.#start.maxSilenceSeconds) {
+      const { held = [] } = await navigator.locks.query();
+      const runs = (worker: string) =>
+        held.some(({ name, mode }) => name === names.workerLock(worker) && mode === 'exclusive');
+      if (!followers.every(runs)) {
+        this.#depose(this.#start.maxSilenceSeconds);
+      }
+    }
+  }
+
+  #depose(silentSeconds: number): void {
+    if (!this.#terminated.signal.aborted) {
       const deposed: PageProbe = { type: 'deposed', silentSeconds };
       this.#pings.postMessage(deposed);
       this.#receive(deposed);

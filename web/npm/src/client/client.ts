@@ -11,7 +11,7 @@ const MIN_BACKOFF_MS = 50;
 const MAX_BACKOFF_MS = 10_000;
 const BACKOFF_RESET_MS = 60_000;
 /** A silent leader may only be slow, so each successor gets more time. */
-const FIRST_MAX_SILENCE_SECONDS = 30;
+const FIRST_MAX_SILENCE_SECONDS = 10;
 const SILENCE_GROWTH = 3;
 const UNKNOWN_OUTCOME = 'A write that was in flight is applied once or not at all';
 

@@ -1,5 +1,6 @@
 import { messageOf } from '../errors.ts';
 import type { HostCrypto } from './crypto.ts';
+import { noteProgress } from './progress.ts';
 
 /** Java's `Volume` keeps a whole database in these files. */
 export const FILE_NAMES = ['ibid_pages', 'ibid_catalog-a', 'ibid_catalog-b'] as const;
@@ -116,6 +117,7 @@ export class HostFiles {
   }
 
   #attempt<T>(operation: () => T): T | null {
+    noteProgress();
     try {
       return operation();
     } catch (error) {

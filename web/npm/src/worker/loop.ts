@@ -1,3 +1,5 @@
+import { noteProgress } from './progress.ts';
+
 /** The part `loop` of the engine's host: clocks, randomness, and the alarm that gives the engine its turns. */
 export interface LoopHost {
   wallMs(): number;
@@ -17,7 +19,11 @@ export function createLoop(): LoopHost {
   const wakeSoon = immediate(() => turn());
   return {
     wallMs: () => Date.now(),
-    monotonicMs: () => performance.now(),
+    monotonicMs() {
+      const now = performance.now();
+      noteProgress(now);
+      return now;
+    },
     random: (length) => crypto.getRandomValues(new Uint8Array(length)),
     onWake(task) {
       turn = task;

@@ -2,12 +2,15 @@
 import { encode } from '../cbor.ts';
 import { type Failure, hex, names, type PageProbe, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
 import { released } from './election.ts';
+import { observeLongTasks } from './progress.ts';
 import type { Post, Sessions } from './sessions.ts';
 import type { OpenOptions } from './wasm.ts';
 
 const HEARTBEAT_MS = 1_000;
 /** Heartbeats are counted and not timed, so that the sleep of a device does not look like a stopped leader. */
 const MAX_MISSED_HEARTBEATS = 20;
+/** A long task has phases that show no progress, such as a sort in memory. */
+const LONG_TASK_GRACE_HEARTBEATS = 60;
 
 /** What all tabs of a database must agree on. Keys appear only as digests. */
 interface Terms {
@@ -68,6 +71,10 @@ function conflict(leader: Terms, follower: Terms): Failure | undefined {
 /** The leader's end. It answers heartbeats at once, and admits followers when the database is open. */
 export function serveFollowers(leader: Join, opening: Promise<Sessions>): void {
   const channels = new Map<string, BroadcastChannel>();
+  const probes = new BroadcastChannel(names.pageChannel(leader.worker));
+  observeLongTasks((seconds) =>
+    probes.postMessage({ type: 'working', seconds, followers: [...channels.keys()] } satisfies PageProbe),
+  );
 
   async function serve({ client, worker, terms }: Join): Promise<void> {
     const channel = new BroadcastChannel(names.relayChannel(leader.worker, worker));
@@ -105,12 +112,15 @@ export class Follower {
   readonly #leaderPage: BroadcastChannel;
   readonly #timer: ReturnType<typeof setInterval>;
   #missed = { byWorker: 0, byPage: 0 };
+  /** The heartbeats in which the leader's page has responded, since its worker last showed progress, less any grace. */
+  #stalled = 0;
   #state: 'responsive' | 'busy' | 'stopped' = 'responsive';
 
   constructor(leader: string, join: Join, toPage: Post) {
     this.#toPage = toPage;
     this.#relay = new BroadcastChannel(names.relayChannel(leader, join.worker));
     this.#relay.onmessage = ({ data }: MessageEvent<ToPage | 'pong'>) => {
+      this.#stalled = 0;
       this.#setMissed(0, 0);
       if (data !== 'pong') {
         toPage(data);
@@ -119,6 +129,9 @@ export class Follower {
     this.#leaderPage = new BroadcastChannel(names.pageChannel(leader));
     this.#leaderPage.onmessage = ({ data }: MessageEvent<PageProbe>) => {
       if (data.type === 'pong') {
+        this.#setMissed(this.#missed.byWorker, 0);
+      } else if (data.type === 'working') {
+        this.#stalled = -LONG_TASK_GRACE_HEARTBEATS;
         this.#setMissed(this.#missed.byWorker, 0);
       } else if (data.type === 'deposed') {
         toPage(data);
@@ -151,7 +164,8 @@ export class Follower {
       this.#joins.postMessage(join);
     }
     if (this.#state !== 'stopped' && this.#missed.byWorker > 0) {
-      const silentSeconds = (this.#missed.byWorker * HEARTBEAT_MS) / 1000;
+      this.#stalled += this.#missed.byPage === 0 ? 1 : 0;
+      const silentSeconds = (Math.max(0, this.#stalled) * HEARTBEAT_MS) / 1000;
       this.#leaderPage.postMessage({ type: 'ping', silentSeconds } satisfies PageProbe);
     }
     this.#setMissed(this.#missed.byWorker + 1, this.#missed.byPage + 1);

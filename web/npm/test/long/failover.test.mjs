@@ -35,6 +35,11 @@ async function processOf(tab) {
 const appliedOfTab1 = (tab) =>
   tab.run(async () => (await ditto.store.execute('SELECT tab1 FROM counters')).items[0].value.tab1);
 
+function runEndlessStatement() {
+  const never = 'ANY a IN :all SATISFIES ANY b IN :all SATISFIES ANY c IN :all SATISFIES a + b + c + n < 0 END END END';
+  return ditto.store.execute(`SELECT * FROM counters WHERE ${never}`, { all: Array(10_000).fill(1) });
+}
+
 async function whileStopped(tab, action) {
   const pid = await processOf(tab);
   process.kill(pid, 'SIGSTOP');
@@ -98,25 +103,55 @@ for (const name of browsers) {
     await assertSum([follower]);
   });
 
-  test(`${name}: a worker that is silent is replaced, though the tab of its endless statement has closed`, async (t) => {
+  test(`${name}: a page that hangs inside a transaction loses it, and other tabs write`, async (t) => {
     const runtime = await launch(t, name);
-    const tabs = [];
-    while (tabs.length < 3) {
-      tabs.push(await openCounter(await runtime.tab(), 'silent'));
-    }
-    const [leader, follower, culprit] = tabs;
-    await startCounting(leader, 'tab1');
-    await startCounting(follower, 'tab2');
-    await culprit.run(() => {
-      const never =
-        'ANY a IN :all SATISFIES ANY b IN :all SATISFIES ANY c IN :all SATISFIES a + b + c + n < 0 END END END';
-      ditto.store.execute(`SELECT * FROM counters WHERE ${never}`, { all: Array(10_000).fill(1) });
-    });
-    await until(() => culprit.log.some((line) => line.includes('is busy')));
-    await culprit.close();
-    await awaitProgress(follower);
-    await assertSum([leader, follower]);
+    const leader = await openCounter(await runtime.tab(), 'hanging');
+    const follower = await openCounter(await runtime.tab(), 'hanging');
+    await leader.run(() => ditto.store.execute('ALTER SYSTEM SET transaction_idle_timeout_seconds = 0'));
+    await leader.page.bringToFront();
+    const shown = new Promise((resolve) => leader.page.once('dialog', resolve));
+    const outcome = leader.run(() =>
+      ditto.store
+        .transaction((transaction) => transaction.execute('UPDATE counters SET n = 100').then(() => alert()))
+        .catch((error) => error.code),
+    );
+    const dialog = await shown;
+    assert.equal(await incrementIn(follower), 1);
+    await dialog.dismiss();
+    assert.equal(await outcome, 'store/transaction-timeout');
+    await leader.run(() =>
+      ditto.store.transaction((transaction) => transaction.execute('UPDATE counters SET n = n + 1')),
+    );
+    await awaitObserved(follower, 2);
   });
+
+  test(`${name}: a long statement is not restarted`, async (t) => {
+    const runtime = await launch(t, name);
+    const leader = await openCounter(await runtime.tab(), 'slow');
+    const follower = await openCounter(await runtime.tab(), 'slow');
+    await follower.run(() => ditto.store.execute('ALTER SYSTEM SET dql_request_timeout_seconds = 35'));
+    await assert.rejects(follower.run(runEndlessStatement), { code: 'query/execution' });
+    assert.equal(await incrementIn(leader), 1);
+    assert.doesNotMatch(leader.log.join(), /restarted/);
+  });
+
+  for (const others of [1, 2]) {
+    test(`${name}: an endless statement ends with its tab, of ${others + 1}`, async (t) => {
+      const runtime = await launch(t, name);
+      const tabs = [];
+      while (tabs.length < others) {
+        tabs.push(await openCounter(await runtime.tab(), 'endless'));
+      }
+      const culprit = await openCounter(await runtime.tab(), 'endless');
+      await Promise.all(tabs.map((tab, i) => startCounting(tab, `tab${i}`)));
+      // The call ends with its tab.
+      culprit.run(runEndlessStatement).catch(() => {});
+      await until(() => culprit.log.some((line) => line.includes('is busy')));
+      await culprit.close();
+      await Promise.all(tabs.map(awaitProgress));
+      await assertSum(tabs);
+    });
+  }
 
   test(`${name}: a leader navigates away, and comes back as a follower`, async (t) => {
     const runtime = await launch(t, name);
@@ -171,6 +206,23 @@ test('faults of tabs in Chromium', { skip: !browsers.includes('chromium') }, asy
     await Promise.all([devtools.send('Debugger.pause'), paused]);
     await awaitProgress(follower);
     await assertSum([leader, follower]);
+  });
+
+  await t.test('a long statement may show no progress for a while', async (t) => {
+    const [leader, follower] = await openTabs(t, runtime, 2);
+    await follower.run(() => ditto.store.execute('ALTER SYSTEM SET dql_request_timeout_seconds = 10'));
+    await leader.page.workers()[0].evaluate(() => {
+      const { postMessage } = BroadcastChannel.prototype;
+      BroadcastChannel.prototype.postMessage = function (message) {
+        postMessage.call(this, message);
+        if (message.type === 'working') {
+          BroadcastChannel.prototype.postMessage = postMessage;
+          for (const end = Date.now() + 15_000; Date.now() < end; );
+        }
+      };
+    });
+    await assert.rejects(follower.run(runEndlessStatement), { code: 'query/execution' });
+    assert.doesNotMatch(leader.log.join(), /restarted/);
   });
 
   await t.test('a worker that throws or ends is replaced', async (t) => {
@@ -270,5 +322,6 @@ test('faults of tabs in Chromium', { skip: !browsers.includes('chromium') }, asy
     assert.equal(await incrementIn(leader), 1);
     await awaitObserved(follower, 1);
     assert.equal(await incrementIn(follower), 2);
+    assert.doesNotMatch(leader.log.join(), /restarted/);
   });
 });
