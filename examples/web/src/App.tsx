@@ -57,6 +57,7 @@ export function App() {
       >
         <input
           ref={input}
+          dir="auto"
           aria-label="New task"
           placeholder="What needs doing?"
           value={title}

@@ -2,9 +2,11 @@ import { usePresence, useQuery } from '@ibid/sdk/react';
 
 export function SyncStatus({ undelivered }: { undelivered: number }) {
   const isOnline = usePresence().localPeer.isConnectedToDittoServer;
+  const rejections = useQuery("SELECT _id FROM system:sync_diagnosis WHERE cause = 'login_rejected'");
+  const obstacle = rejections.data.length > 0 ? 'Login rejected' : 'Offline';
   return (
     <p role="status" className={isOnline && undelivered === 0 ? 'badge' : 'badge pending'}>
-      {isOnline ? 'Online' : 'Offline'}
+      {isOnline ? 'Online' : obstacle}
       {undelivered > 0 && ` · ${undelivered} not synced`}
     </p>
   );

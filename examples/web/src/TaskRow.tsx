@@ -11,13 +11,17 @@ interface Props {
 export function TaskRow({ task, undelivered, onDone, onRemove }: Props) {
   return (
     <li>
-      <label>
-        <input type="checkbox" checked={task.done === true} onChange={(event) => onDone(event.target.checked)} />
-        <span>{String(task.title)}</span>
-      </label>
-      {undelivered && (
-        <span className="badge pending">{undelivered === 'waiting' ? 'Not synced' : `Not synced: ${undelivered}`}</span>
-      )}
+      <div>
+        <label>
+          <input type="checkbox" checked={task.done === true} onChange={(event) => onDone(event.target.checked)} />
+          <bdi>{String(task.title)}</bdi>
+        </label>
+        {undelivered && (
+          <span className="badge pending">
+            {undelivered === 'waiting' ? 'Not synced' : `Not synced: ${undelivered}`}
+          </span>
+        )}
+      </div>
       <button type="button" aria-label={`Remove ${task.title}`} onClick={onRemove}>
         ×
       </button>

@@ -1,4 +1,4 @@
-import { Authenticator, Ditto, DittoConfig, init } from '@ibid/sdk';
+import { Authenticator, Ditto, DittoConfig } from '@ibid/sdk';
 
 const SERVER = import.meta.env.VITE_SERVER ?? 'http://127.0.0.1:4080';
 // Whoever loads the page can read this token. A real app logs in with the token of its user.
@@ -12,7 +12,6 @@ export interface Task {
 
 /** Does not wait for the server, so the app opens offline too. */
 export async function openDatabase(): Promise<Ditto> {
-  await init();
   const ditto = await Ditto.open(new DittoConfig('tasks', { mode: 'server', url: SERVER }));
   await ditto.auth.setExpirationHandler(() => ditto.auth.login(TOKEN, Authenticator.DEVELOPMENT_PROVIDER));
   ditto.sync.registerSubscription('SELECT * FROM tasks');

@@ -75,4 +75,10 @@ test('examples/web', { skip: browsers.length === 0 }, async (t) => {
       await until(async () => (await server.execute('SELECT * FROM tasks WHERE deleted = false')).length === 0);
     });
   }
+
+  await t.test('a wrong token does not pass for being offline', async (t) => {
+    runTool(root, ['vite', 'build'], { VITE_SERVER: server.url, VITE_TOKEN: 'wrong' });
+    const tab = await (await launch(t, browsers[0])).tab(`${origin}/dist/`);
+    await awaitTexts(tab, '[role=status]', 'Login rejected');
+  });
 });
