@@ -62,6 +62,7 @@ public final class SyncCalls implements Links {
                 network,
                 new LoginProtocol(database.databaseId(), device.peerKey(), device.signer(), EncodedCredential::read));
         this.openedAtMs = loop.wallMs();
+        database.sync().peers().saveAcknowledgementsPromptly();
         logins.keepIn(device.logins());
         this.lastLogout = new LastLogout(device.lastLogout());
         this.auth = server == null ? null : new Authentication(client, database, logins, lastLogout, server);

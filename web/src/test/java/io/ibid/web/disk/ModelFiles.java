@@ -57,6 +57,13 @@ public final class ModelFiles implements HostFiles {
         return next;
     }
 
+    /** Likewise if only the process ended, which loses nothing that it has written. */
+    public ModelFiles afterKill() {
+        ModelFiles next = new ModelFiles();
+        files.forEach((name, file) -> next.file(name).set(file.cached.clone()));
+        return next;
+    }
+
     boolean contains(String text) {
         return files.values().stream().anyMatch(file -> new String(file.cached, ISO_8859_1).contains(text));
     }

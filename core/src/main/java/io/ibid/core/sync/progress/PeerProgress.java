@@ -210,7 +210,10 @@ public final class PeerProgress {
             throw new AssertionError("cannot acknowledge commit " + commit + " of " + remote + " in " + this);
         }
         if (storeId.equals(remote.storeId())) {
-            acknowledged = Math.max(acknowledged, commit);
+            if (commit > acknowledged) {
+                acknowledged = commit;
+                registry.onAcknowledged();
+            }
             delivered = isDelivered ? commit : 0;
             markSeen();
         }

@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The {@link PeerProgress} of every known remote peer, connected or not. Loads, saves and expires them. Loop only. */
 public final class PeerRegistry {
-    private static final long SET_ASIDE_SAVE_DELAY_MS = 500;
+    private static final long PROMPT_SAVE_DELAY_MS = 500;
 
     private final Env env;
     private final Supplier<Published> published;
     private final Writer writer;
     private final TokenCache tokens;
     private final Runnable onStatusChanged;
-    private final CoalescingTimer setAsideSave;
+    private final CoalescingTimer promptSave;
     private final SortedMap<PeerKey, PeerProgress> byKey = new TreeMap<>();
 
     /** The same peers. Each event of a session looks one up, and a search among thousands misses the cache at every level. */
@@ -64,6 +64,7 @@ public final class PeerRegistry {
     private boolean hadServer;
 
     private boolean isSaveScheduled;
+    private boolean savesAcknowledgementsPromptly;
 
     /** @param opened the store as it was opened */
     public PeerRegistry(
@@ -78,7 +79,7 @@ public final class PeerRegistry {
         this.writer = writer;
         this.tokens = tokens;
         this.onStatusChanged = onStatusChanged;
-        this.setAsideSave = new CoalescingTimer(env.timers(), this::save);
+        this.promptSave = new CoalescingTimer(env.timers(), this::save);
         for (Acknowledgement row : opened.acknowledgements()) {
             if (row.isFormerServer()) {
                 hadServer = true;
@@ -300,6 +301,14 @@ public final class PeerRegistry {
 
     // ---- saving
 
+    /**
+     * For a process that usually ends without closing its database, such as a web page. After a restart, the changes since the last stored
+     * acknowledgement count as undelivered until the next session.
+     */
+    public void saveAcknowledgementsPromptly() {
+        savesAcknowledgementsPromptly = true;
+    }
+
     /** Queues the write of all progress that has changed. */
     public void save() {
         isSaveScheduled = false;
@@ -329,9 +338,15 @@ public final class PeerRegistry {
         onStatusChanged(peer);
     }
 
+    void onAcknowledged() {
+        if (savesAcknowledgementsPromptly) {
+            promptSave.schedule(PROMPT_SAVE_DELAY_MS);
+        }
+    }
+
     void onSetAsideChanged(PeerProgress peer) {
         setAside.update(peer.key(), peer.setAside());
-        setAsideSave.schedule(SET_ASIDE_SAVE_DELAY_MS);
+        promptSave.schedule(PROMPT_SAVE_DELAY_MS);
         onStatusChanged(peer);
     }
 
