@@ -18,8 +18,8 @@ const WASM_MAGIC = '0061736d';
 /** The usual cause of a missing file is a bundler that has moved the package's script. */
 const REMEDIES = {
   browser:
-    "Serve the package's dist/ibid.wasm and dist/ibid-worker.js beside its script. For Vite's development server, list the package in optimizeDeps.exclude",
-  node: "A bundle for Node must leave @ibid/sdk external, and be deployed with the package's folder dist",
+    "Serve the package's dist/ibid.wasm and dist/ibid-worker.js beside its script, which must stay an ES module. For Vite's development server, list the package in optimizeDeps.exclude",
+  node: "A bundle for Node must leave @ibid/sdk external, and be deployed with the package's folder dist (in Next.js: outputFileTracingIncludes)",
 };
 
 // A window of Electron has Node's `process`, but no worker threads.
