@@ -53,7 +53,7 @@ public final class DittoAttachment implements Closeable {
      * All bytes of the content, in memory. Blocks.
      *
      * @throws DittoException {@code store/attachment-not-found} when this is closed, the file is gone, or the content is longer than an
-     *     array may be; {@code store/backend} when it cannot be read
+     *     array may be; {@code store/corrupt} when the file is damaged; {@code store/backend} when it cannot be read
      */
     public byte[] getData() throws DittoException {
         if (content.length() > Integer.MAX_VALUE - 8) {

@@ -342,4 +342,32 @@ class DittoAttachmentTest {
         assertThat(salvage.kept().resolve("ditto_attachments").resolve(ids.get(0)))
                 .hasBinaryContent(spoilt);
     }
+
+    @Test
+    @Tag("slow")
+    void a_damaged_file_fails_every_read_and_the_next_fetch_replaces_it() throws Exception {
+        Ditto[] peers = pair();
+        peers[1].sync.start();
+        byte[] bytes = bytes(400_000);
+        try (DittoAttachment intact = peers[0].store.newAttachment(new ByteArrayInputStream(bytes));
+                DittoAttachment photo = peers[1].store.newAttachment(new ByteArrayInputStream(bytes));
+                InputStream stream = photo.getInputStream()) {
+            peers[0].store.execute("INSERT INTO photos DOCUMENTS (:p)", Map.of("p", Map.of("image", intact)));
+            byte[] damaged = bytes.clone();
+            damaged[300_000] ^= 1;
+            Files.write(directory.resolve("second/ditto_attachments").resolve(photo.getId()), damaged);
+
+            Path copy = directory.resolve("copy");
+            assertThatThrownBy(photo::getData).hasMessageContainingAll(photo.getId(), "is damaged");
+            assertThatThrownBy(stream::readAllBytes).hasMessageContaining("is damaged");
+            assertThatThrownBy(() -> photo.copyToPath(copy.toString())).hasMessageContaining("is damaged");
+            assertThat(copy).doesNotExist();
+
+            peers[1].getStore()
+                    .fetchAttachment(photo.getToken())
+                    .toCompletableFuture()
+                    .get(Wait.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(photo.getData()).isEqualTo(bytes);
+        }
+    }
 }

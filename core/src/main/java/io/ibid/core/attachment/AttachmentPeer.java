@@ -113,9 +113,7 @@ final class AttachmentPeer implements SideChannel.Handler {
 
     private void receiveAvailability(BlobMessage message, boolean isWhole) {
         fetches.on(this, message);
-        if (!link.sendsReceipts()) {
-            fetches.handover.outgoing.onAvailability(this, message.id(), isWhole);
-        }
+        fetches.handover.outgoing.onAvailability(this, message.id(), isWhole);
     }
 
     private void receiveData(BlobMessage message) {

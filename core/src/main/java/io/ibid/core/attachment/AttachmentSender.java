@@ -312,7 +312,7 @@ final class AttachmentSender {
                 for (Job job : some) {
                     Piece next = new Piece(job, Objects.requireNonNull(shape));
                     if (opened != null) {
-                        opened.read(Shape.offset(job.number()), next.frame, next.chunk.from());
+                        opened.readChunk(job.number(), next.frame, next.chunk.from());
                     } else {
                         Objects.requireNonNull(download).read(job.number(), next.frame);
                     }

@@ -6,6 +6,7 @@ import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Env;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
@@ -146,6 +147,11 @@ public final class Attachments implements SideChannel {
         return fetches.handover.outgoing.tooLarge();
     }
 
+    /** Any thread. The contents whose files this process has found damaged. */
+    public Set<AttachmentId> damaged() {
+        return inventory.damaged.ids();
+    }
+
     /** The number and the size of the complete contents, and the number of those that documents refer to in vain. */
     public record Totals(long count, long bytes, long missing) {}
 
@@ -196,12 +202,17 @@ public final class Attachments implements SideChannel {
             writer.submit(head -> head.beside(List.of(newGrace(id))), decided -> added(id, decided, done));
             return;
         }
-        if (known != null) {
+        if (known != null && known.length() <= BlobTable.CONTENT_BYTES_MAX) {
             done.accept(new Added.Kept(known));
             return;
         }
         inventory.finisher(upload.length()).run(upload::store, failure -> {
-            if (failure == null) {
+            if (failure == null && known != null) {
+                // The upload has replaced the file, whose damage no read may have found yet.
+                inventory.damaged.remove(id);
+                fetches.arrived(id);
+                done.accept(new Added.Kept(known));
+            } else if (failure == null) {
                 List<SidePut> rows = new ArrayList<>(upload.puts());
                 if (isServer) {
                     rows.add(newGrace(id));
@@ -240,6 +251,10 @@ public final class Attachments implements SideChannel {
             unpin(id);
             // Its file has no row now, and goes at the next start.
             done.accept(new Added.Failed(cause));
+        } else if (inventory.isDamaged(id)) {
+            unpin(id);
+            done.accept(new Added.Failed(new IbidException(
+                    ErrorCode.STORE_CORRUPT, "The stored file of the attachment " + id + " is damaged; add it again")));
         } else if (content == null) {
             throw new AssertionError("the attachment " + id + " is durable and not here");
         } else {

@@ -208,7 +208,7 @@ final class AutoFetch {
     // ---- time
 
     /** A content stays missing for now. */
-    private void missed() {
+    void missed() {
         mayMissContents = true;
         if (retry == null) {
             retry = inventory.env.timers().after(retryDelayMs, this::retry);

@@ -382,6 +382,7 @@ final class Collector {
         }
 
         private void end(@Nullable Throwable failure) {
+            removed.forEach(content -> inventory.damaged.remove(content.id()));
             contents.forEach(content -> left(content.id()));
             long bytes = removed.stream()
                     .mapToLong(content -> content.head().length())

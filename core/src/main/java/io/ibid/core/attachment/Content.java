@@ -5,21 +5,26 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.record.AttachmentId;
-import java.util.Objects;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Reads a content that is whole here. Any thread; who reads has it pinned. */
+/** Reads a content that is whole here, and checks each chunk of a file against its hash. Any thread; the reader has it pinned. */
 public final class Content {
     private final BlobTable table;
     private final Blobs blobs;
     private final AttachmentId id;
     private final BlobTable.Head head;
+    private final Shape shape;
+    private final @Nullable DamagedContents damaged;
 
-    Content(BlobTable table, Blobs blobs, AttachmentId id, BlobTable.Head head) {
+    /** @param damaged null if the database is not running */
+    Content(BlobTable table, Blobs blobs, AttachmentId id, BlobTable.Head head, @Nullable DamagedContents damaged) {
         this.table = table;
         this.blobs = blobs;
         this.id = id;
         this.head = head;
+        this.shape = new Shape(head.length());
+        this.damaged = damaged;
     }
 
     public AttachmentId id() {
@@ -38,40 +43,24 @@ public final class Content {
      * Bytes of the content.
      *
      * @return {@code count} of them, fewer at the end of the content
-     * @throws IbidException {@code store/attachment-not-found} when they are gone, {@code store/backend} when they cannot be read
+     * @throws IbidException {@code store/attachment-not-found} when they are gone, {@code store/corrupt} when they are damaged,
+     *     {@code store/backend} when they cannot be read
      */
     public byte[] read(long offset, int count) {
         byte[] bytes = new byte[(int) Math.clamp(head.length() - offset, 0L, (long) count)];
         try (Opened opened = open()) {
-            opened.read(offset, bytes, 0);
-        }
-        return bytes;
-    }
-
-    /**
-     * As {@link #read}, for a range of whole chunks.
-     *
-     * @throws IbidException {@code store/corrupt} if a chunk does not match its hash
-     */
-    public byte[] readVerified(long offset, int count) {
-        if (offset % Shape.CHUNK_BYTES != 0 || count % Shape.CHUNK_BYTES != 0) {
-            throw new IllegalArgumentException(count + " bytes at " + offset + " are not whole chunks");
-        }
-        byte[] bytes = read(offset, count);
-        if (!head.isFile()) {
-            return bytes; // the store has checksums
-        }
-        Shape shape = new Shape(head.length());
-        Leaves leaves = new Leaves(shape);
-        TreeHash hash = new TreeHash();
-        for (int at = 0; at < bytes.length; at += Shape.CHUNK_BYTES) {
-            int chunk = (int) ((offset + at) / Shape.CHUNK_BYTES);
-            int page = Shape.page(chunk);
-            leaves.put(page, Objects.requireNonNull(table.leaves(id, page), "a whole content has its hashes"));
-            if (!leaves.isChunk(hash, chunk, bytes, at, shape.chunkBytes(chunk))) {
-                throw new IbidException(
-                        ErrorCode.STORE_CORRUPT,
-                        "The content of the attachment " + id + " is damaged in the chunk at byte " + (offset + at));
+            for (int at = 0; at < bytes.length; ) {
+                int chunk = (int) ((offset + at) / Shape.CHUNK_BYTES);
+                int skipped = (int) ((offset + at) % Shape.CHUNK_BYTES);
+                int wanted = Math.min(shape.chunkBytes(chunk) - skipped, bytes.length - at);
+                if (wanted == shape.chunkBytes(chunk)) {
+                    opened.readChunk(chunk, bytes, at);
+                } else {
+                    byte[] whole = new byte[shape.chunkBytes(chunk)];
+                    opened.readChunk(chunk, whole, 0);
+                    System.arraycopy(whole, skipped, bytes, at, wanted);
+                }
+                at += wanted;
             }
         }
         return bytes;
@@ -82,49 +71,86 @@ public final class Content {
         return !head.isFile() || blobs.isLocal(id.toString());
     }
 
-    /** For several reads one after the other. Throws like {@link #read(long, int)}. */
+    /** For several reads by one thread. Throws like {@link #read}. */
     Opened open() {
-        return new Opened(head.isFile() ? blobs.open(id.toString()) : null, head.isFile() ? null : table.content(id));
+        if (head.isFile()) {
+            return new OpenedFile();
+        }
+        byte[] all = require(table.content(id)); // the store has checksums
+        if (all.length < head.length()) {
+            throw lost("cut short");
+        }
+        return (chunk, into, at) -> System.arraycopy(all, (int) Shape.offset(chunk), into, at, shape.chunkBytes(chunk));
+    }
+
+    private <T> T require(@Nullable T part) {
+        if (part == null) {
+            throw lost("gone");
+        }
+        return part;
+    }
+
+    private IbidException lost(String how) {
+        return new IbidException(
+                ErrorCode.STORE_ATTACHMENT_NOT_FOUND, "The content of the attachment " + id + " is " + how);
     }
 
     /** The bytes at hand: in a file or in an array. */
-    final class Opened implements AutoCloseable {
-        private final Blobs.@Nullable Reading file;
-        private final byte @Nullable [] all;
+    interface Opened extends AutoCloseable {
+        void readChunk(int chunk, byte[] into, int at);
 
-        private Opened(Blobs.@Nullable Reading file, byte @Nullable [] all) {
-            if (file == null && all == null) {
-                throw lost("gone");
-            }
-            this.file = file;
-            this.all = all;
-        }
+        @Override
+        default void close() {}
+    }
 
-        /** Fills the array from an index on with the bytes from the offset on. */
-        void read(long offset, byte[] into, int at) {
-            int wanted = into.length - at;
-            int read = 0;
-            if (file != null) {
-                read = file.read(offset, into, at, wanted);
-            } else if (all != null) {
-                read = (int) Math.clamp(all.length - offset, 0L, (long) wanted);
-                System.arraycopy(all, (int) Math.min(offset, all.length), into, at, read);
-            }
-            if (read < wanted) {
-                throw lost("cut short");
+    private final class OpenedFile implements Opened {
+        private final Consumer<IbidException> onDamage = damaged == null ? damage -> {} : damaged.reporter(id);
+        private final Leaves leaves = new Leaves(shape);
+        private final TreeHash hash = new TreeHash();
+        private final Blobs.Reading file;
+
+        OpenedFile() {
+            try {
+                file = require(blobs.open(id.toString()));
+            } catch (IbidException failure) {
+                throw reported(failure);
             }
         }
 
-        private IbidException lost(String how) {
-            return new IbidException(
-                    ErrorCode.STORE_ATTACHMENT_NOT_FOUND, "The content of the attachment " + id + " is " + how);
+        @Override
+        public void readChunk(int chunk, byte[] into, int at) {
+            int page = Shape.page(chunk);
+            if (!leaves.has(page)) {
+                leaves.put(page, require(table.leaves(id, page)));
+            }
+            int length = shape.chunkBytes(chunk);
+            try {
+                if (file.read(Shape.offset(chunk), into, at, length) < length) {
+                    throw lost("cut short");
+                }
+                if (!leaves.isChunk(hash, chunk, into, at, length)) {
+                    throw new IbidException(
+                            ErrorCode.STORE_CORRUPT,
+                            "The content of the attachment " + id + " is damaged: the chunk at offset "
+                                    + Shape.offset(chunk) + " does not match its hash");
+                }
+            } catch (IbidException failure) {
+                throw reported(failure);
+            }
+        }
+
+        /** An I/O error or a failed download may pass, so the next read tries again. */
+        private IbidException reported(IbidException failure) {
+            ErrorCode code = failure.code();
+            if ((code == ErrorCode.STORE_CORRUPT || code == ErrorCode.STORE_ATTACHMENT_NOT_FOUND) && isLocal()) {
+                onDamage.accept(failure);
+            }
+            return failure;
         }
 
         @Override
         public void close() {
-            if (file != null) {
-                file.close();
-            }
+            file.close();
         }
     }
 }

@@ -73,19 +73,13 @@ public final class ContentCheck {
             long length = blobs.length(id.toString());
             return length < 0 ? "its file is missing" : "its file has " + length + " bytes instead of " + head.length();
         }
-        return problemOfBytes(new Content(table, blobs, id, head), shape, leaves);
-    }
-
-    private @Nullable String problemOfBytes(Content content, Shape shape, Leaves leaves) {
-        for (int chunk = 0; chunk < shape.chunks(); chunk++) {
-            try {
-                byte[] bytes = content.read(Shape.offset(chunk), Shape.CHUNK_BYTES);
-                if (!leaves.isChunk(hash, chunk, bytes, 0, bytes.length)) {
-                    return "the chunk at offset " + Shape.offset(chunk) + " does not match its hash";
-                }
-            } catch (IbidException e) {
-                return String.valueOf(e.getMessage());
+        try (Content.Opened content = new Content(table, blobs, id, head, null).open()) {
+            byte[] buffer = new byte[Shape.CHUNK_BYTES];
+            for (int chunk = 0; chunk < shape.chunks(); chunk++) {
+                content.readChunk(chunk, buffer, 0);
             }
+        } catch (IbidException e) {
+            return String.valueOf(e.getMessage());
         }
         return null;
     }

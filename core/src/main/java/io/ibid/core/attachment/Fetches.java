@@ -8,6 +8,7 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
@@ -73,6 +74,14 @@ final class Fetches {
         this.pins = pins;
         this.collector = new Collector(inventory, published, writer, pins, this, destinations.isServer());
         this.handover = new Handover(this, published, writer, destinations, pins);
+        inventory.damaged.listen(this::onDamaged);
+    }
+
+    private void onDamaged(AttachmentId id) {
+        handover.outgoing.onDamaged(id);
+        if (autoFetch != null) {
+            autoFetch.missed();
+        }
     }
 
     long now() {
@@ -426,9 +435,14 @@ final class Fetches {
         }
     }
 
-    /** Writes down a part of a content, unless all of it has come another way. */
+    /** Writes down a part of a content, unless all of it has come another way. A damaged content keeps its rows, and so its file. */
     void save(AttachmentId id, List<SidePut> puts, Consumer<Decided> done) {
-        writer.submitContent(head -> inventory.content(id) == null ? head.beside(puts) : Change.NOTHING, done);
+        writer.submitContent(
+                head -> {
+                    BlobTable.Head stored = inventory.table.head(id);
+                    return stored != null && stored.isWhole() ? Change.NOTHING : head.beside(puts);
+                },
+                done);
     }
 
     /** Reports whether all that was written so far has become durable. */

@@ -78,6 +78,9 @@ final class Handover {
 
     /** Writes the rows of a content that has become whole; see {@link Custody#store}. */
     void store(AttachmentId id, List<SidePut> rows, boolean isOnServer, Consumer<Decided> done) {
+        if (fetches.inventory.isDamaged(id)) {
+            fetches.inventory.damaged.remove(id); // the new file is durable, and the rows stay the same
+        }
         custody.store(id, rows, isOnServer, incoming.of(id), decided -> {
             done.accept(decided);
             outgoing.wake();

@@ -17,6 +17,7 @@ final class Inventory {
 
     final Env env;
     final BlobTable table;
+    final DamagedContents damaged;
     private final Supplier<Published> published;
 
     private final LinkedHashMap<AttachmentId, byte[]> nodesById = new LinkedHashMap<>();
@@ -24,6 +25,7 @@ final class Inventory {
     Inventory(Env env, BlobTable table, Supplier<Published> published) {
         this.env = env;
         this.table = table;
+        this.damaged = new DamagedContents(env.timers(), table);
         this.published = published;
     }
 
@@ -36,11 +38,18 @@ final class Inventory {
         return length > BlobTable.CONTENT_BYTES_MAX ? env.transfers() : env.offload();
     }
 
-    /** The content, if all of it is here. */
+    /** The content, if all of it is here and is not known to be damaged. */
     @Nullable
     Content content(AttachmentId id) {
         BlobTable.Head head = table.head(id);
-        return head == null || !head.isWhole() ? null : new Content(table, env.blobs(), id, head);
+        return head == null || !head.isWhole() || isDamaged(id)
+                ? null
+                : new Content(table, env.blobs(), id, head, damaged);
+    }
+
+    /** Any thread. */
+    boolean isDamaged(AttachmentId id) {
+        return damaged.ids().contains(id);
     }
 
     boolean isReferenced(AttachmentId id) {

@@ -144,8 +144,24 @@ final class OutgoingOffers {
         }
     }
 
-    /** Takes the HAVE or NONE of a remote peer that sends no receipts. */
+    /** Frees the places of the content's offers, which no receipt would end soon. */
+    void onDamaged(AttachmentId id) {
+        pending.values()
+                .removeIf(each ->
+                        each instanceof Offered offered && offered.entry.id().equals(id));
+        proceed();
+    }
+
+    /** Takes a HAVE or NONE, which stands for the receipt of a damaged content, or of a remote peer that sends none. */
     void onAvailability(AttachmentPeer peer, AttachmentId id, boolean isWhole) {
+        Entry damaged =
+                isWhole && fetches.inventory.isDamaged(id) && routes.isServer(peer.link()) ? firstEntry(id) : null;
+        if (damaged != null) {
+            release(damaged);
+        }
+        if (peer.link().sendsReceipts()) {
+            return;
+        }
         for (Pending each : List.copyOf(pending.values())) {
             if (each instanceof Offered offered
                     && offered.peer == peer
@@ -295,6 +311,12 @@ final class OutgoingOffers {
         AttachmentPeer peer = fetcher != null && isFetcher ? fetcher : takers.get(rotation % takers.size());
         // A server needs the document first. An offer to a device reveals the root, which takes a confirmed token.
         if (routes.isServer(peer.link()) ? !isDue && !isFetcher && entry.commit() > 0 : !isConfirmed) {
+            return;
+        }
+        if (fetches.inventory.isDamaged(entry.id())) {
+            if (routes.isServer(peer.link()) && !fetches.isRunning(entry.id())) {
+                peer.send(new BlobMessage.Want(entry.id(), 0, entry.document())); // it may have an intact copy
+            }
             return;
         }
         Content content = fetches.inventory.content(entry.id());

@@ -67,6 +67,9 @@ final class ContentWork implements UndeliveredSource {
         if (isInCopyOfOtherUser(now, entry)) {
             return Undelivered.OTHER_USER;
         }
+        if (isDamaged(entry)) {
+            return Undelivered.CONTENT_DAMAGED;
+        }
         if (attachments.tooLargeForServer().contains(entry.id())) {
             return Undelivered.CONTENT_TOO_BIG;
         }
@@ -77,6 +80,10 @@ final class ContentWork implements UndeliveredSource {
         return Objects.requireNonNullElse(refusal, Undelivered.WAITING);
     }
 
+    private boolean isDamaged(Entry entry) {
+        return attachments.damaged().contains(entry.id());
+    }
+
     private static boolean isInCopyOfOtherUser(Published now, Entry entry) {
         RetainedDocuments retained = now.retained();
         return retained.copies(entry.document()).stream()
@@ -84,7 +91,7 @@ final class ContentWork implements UndeliveredSource {
                         && References.of(copy.record()).contains(entry.id()));
     }
 
-    /** The contents of earlier users hold back only their own commits. */
+    /** Damaged contents, and those of earlier users, hold back only their own commits. */
     @Override
     public long syncedUpTo(Published now, boolean isServer) {
         UndeliveredContents entries = new UndeliveredContents(now.image());
@@ -95,8 +102,9 @@ final class ContentWork implements UndeliveredSource {
             Entry oldest = entries.oldest(
                     collection,
                     1,
-                    entry ->
-                            entry.commit() > since || (user != null && user.id().equals(entry.author())));
+                    entry -> !isDamaged(entry)
+                            && (entry.commit() > since
+                                    || (user != null && user.id().equals(entry.author()))));
             synced = oldest == null ? synced : Math.min(synced, oldest.commit() - 1);
         }
         return synced;

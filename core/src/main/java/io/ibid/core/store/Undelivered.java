@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param content the attachment, if the kind is {@link Kind#CONTENT}
  * @param isHidden whether statements cannot see the work
- * @param reason {@link #WAITING}, {@link #OTHER_USER}, {@link #CONTENT_TOO_BIG}, or the label of the reason for which a remote peer has refused it
+ * @param reason {@link #WAITING}, {@link #OTHER_USER}, {@link #CONTENT_TOO_BIG}, {@link #CONTENT_DAMAGED}, or the label of a remote peer's refusal
  * @param userId the login of its author; null if there was none
  */
 public record Undelivered(
@@ -28,6 +28,9 @@ public record Undelivered(
 
     /** The server keeps no content of this size: it is a cluster without an object store. */
     public static final String CONTENT_TOO_BIG = "attachmentTooBig";
+
+    /** The content's file on this device is altered, truncated or gone. */
+    public static final String CONTENT_DAMAGED = "attachmentDamaged";
 
     /** What is to be delivered. */
     public enum Kind {

@@ -52,8 +52,8 @@ public final class AttachmentHandler {
             boolean isCached = Objects.requireNonNullElse(exchange.header(HeaderNames.IF_NONE_MATCH), "")
                     .contains(etag);
             if (!isCached && !exchange.isHead()) {
-                content.read(
-                        0, 0); // may download the file from an object store, whose failure then still gets its status
+                // A failed download from an object store, or a damaged first chunk, still gets its status here.
+                content.read(range == null ? 0 : range.start(), 1);
             }
             ServerResponseHeaders headers = exchange.response().headers();
             headers.set(HeaderNames.ETAG, etag);

@@ -64,8 +64,7 @@ final class Contents {
         request.reply(
                 content == null
                         ? Value.NULL
-                        : new Value.Binary(
-                                content.readVerified(request.integer("offset"), (int) request.integer("count"))));
+                        : new Value.Binary(content.read(request.integer("offset"), (int) request.integer("count"))));
     }
 
     private void fetch(Call watch) {

@@ -39,6 +39,7 @@ const REASONS = new Map([
   ['waiting', 'On its way'],
   ['otherUser', 'Left by another user'],
   ['permissionDenied', 'No permission to write'],
+  ['attachmentDamaged', 'Damaged on the device'],
   ['attachmentTooBig', 'Too large for a cluster without an object store'],
 ]);
 

@@ -1,0 +1,70 @@
+package io.ibid.core.attachment;
+
+import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_LISTED_ROWS;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.record.AttachmentId;
+import java.util.Collections;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+
+/**
+ * The contents whose files a read has found altered, truncated or gone. They count as missing, so a fetch or an upload replaces them. Nothing
+ * is stored or deleted, because the file may be the last copy, or be restored. Loop only, unless a method says otherwise.
+ */
+final class DamagedContents {
+    private static final Logger LOG = Logs.of(DamagedContents.class);
+
+    private final Timers timers;
+    private final BlobTable table;
+    private final Set<AttachmentId> ids = new ConcurrentSkipListSet<>();
+
+    /** Counts replacements and deletions. A read that overlaps one may have seen the former file, so its report is ignored. */
+    private final AtomicLong generation = new AtomicLong();
+
+    private Consumer<AttachmentId> listener = id -> {};
+
+    DamagedContents(Timers timers, BlobTable table) {
+        this.timers = timers;
+        this.table = table;
+    }
+
+    void listen(Consumer<AttachmentId> onDamaged) {
+        listener = onDamaged;
+    }
+
+    /** Any thread. A view. */
+    Set<AttachmentId> ids() {
+        return Collections.unmodifiableSet(ids);
+    }
+
+    /** Any thread. Returns where a read that begins now reports damage. */
+    Consumer<IbidException> reporter(AttachmentId id) {
+        long begunIn = generation.get();
+        return damage -> timers.after(0, () -> {
+            if (generation.get() == begunIn) {
+                add(id, damage);
+            }
+        });
+    }
+
+    private void add(AttachmentId id, IbidException damage) {
+        BlobTable.Head head = table.head(id);
+        if (head != null && head.isWhole() && !ATTACHMENT_LISTED_ROWS.isReachedBy(ids.size()) && ids.add(id)) {
+            LOG.error("{}. It counts as missing until it is fetched or added again", damage.getMessage());
+            listener.accept(id);
+        }
+    }
+
+    /** The content's file was replaced or deleted. */
+    void remove(AttachmentId id) {
+        generation.incrementAndGet();
+        ids.remove(id);
+    }
+}
