@@ -3,6 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { launch } from '../support/harness.mjs';
+import { notesOnServer, openNotes } from '../support/notes.mjs';
+import { startServer } from '../support/server.mjs';
 import { close, hasNote, open, writeNote } from '../support/storage.mjs';
 
 const [PAGES, A, B, FORMAT] = ['ibid_pages', 'ibid_catalog-a', 'ibid_catalog-b', 'ibid_format'];
@@ -63,4 +65,35 @@ test('a damaged folder gives all of its data, or an error', async (t) => {
       assert.match(String(outcome), /^true$|^store\/corrupt/);
     });
   }
+});
+
+test('a damaged undelivered attachment is reported, blocks nothing else, and can be added again', async (t) => {
+  const [server, runtime] = [await startServer(t), await launch(t, 'node')];
+  const options = { url: server.url, directory: 'data', token: 'ann' };
+  const tab = await runtime.tab();
+  await openNotes(tab, options);
+  const commit = await tab.run(async () => {
+    await ditto.auth.login('ann', 'staff');
+    ditto.sync.stop();
+    globalThis.attach = (text) => ditto.store.newAttachment(new TextEncoder().encode(text.repeat(50_000)));
+    return add('ann', 'damaged', { photo: await attach('first photo') });
+  });
+  await tab.run(close);
+  const path = join(runtime.directory, 'data', PAGES);
+  writeFileSync(path, readFileSync(path, 'latin1').replace('first photo', 'First photo'), 'latin1');
+
+  await openNotes(tab, options);
+  const { work, findings } = await tab.run(async () => {
+    await ditto.sync.whenSyncedToServer(await add('ann', 'intact', { photo: await attach('second photo') }));
+    return {
+      work: await rows('SELECT reason FROM system:undelivered'),
+      findings: await rows('SELECT * FROM system:sync_diagnosis'),
+    };
+  });
+  assert.deepEqual(work, [{ reason: 'attachmentDamaged' }]);
+  assert.match(JSON.stringify(findings), /is damaged on this device/);
+
+  await tab.run((_, commit) => attach('first photo').then(() => ditto.sync.whenSyncedToServer(commit)), commit);
+  const [{ photo }] = await notesOnServer(server, 'ann');
+  assert.equal(String(await server.call(`/api/v5/attachments/${photo.id}`)), 'first photo'.repeat(50_000));
 });
