@@ -12,15 +12,17 @@ export function openNetwork(connect: DittoConfigConnect): Network {
   return new Network(diagnose);
 }
 
-/** A browser hides why a fetch has failed. Only CORS can be told from the rest: the same URL then responds to a request that does without it. */
+/** A browser hides why a fetch has failed. So the cause is inferred from which other requests get a response; none of them has a credential. */
 async function diagnose(url: string, _thrown: unknown, signal: AbortSignal): Promise<Cause> {
-  const responds = (mode: RequestMode) =>
-    fetch(url, { mode, credentials: 'omit', cache: 'no-store', signal }).then(
-      () => true,
-      () => false,
-    );
-  if (await responds('no-cors')) {
-    return (await responds('cors'))
+  const request = (target: string, mode: RequestMode) =>
+    fetch(target, { mode, credentials: 'omit', cache: 'no-store', signal }).catch(() => undefined);
+  const { protocol, origin, host, hostname, port } = new URL(url);
+  const isSecurePage = self.origin.startsWith('https:');
+  // The server's TLS port rejects plain HTTP with 400. This request is first, or a server that starts meanwhile would look untrusted.
+  const plain =
+    protocol === 'https:' && port && !isSecurePage ? await request(`http://${host}/health`, 'cors') : undefined;
+  if (await request(url, 'no-cors')) {
+    return (await request(url, 'cors'))
       ? ['CLOSED', 'the connection broke during the request']
       : [
           'DENIED',
@@ -28,14 +30,23 @@ async function diagnose(url: string, _thrown: unknown, signal: AbortSignal): Pro
             " (a proxy's error page, or a URL of another service, looks the same to a browser)",
         ];
   }
+  const hint = `(open ${origin}/health to see)`;
+  if (plain?.ok) {
+    return ['NOT_A_PEER', 'the server does not speak TLS; check the scheme and port of the URL'];
+  }
+  if (plain?.status === 400) {
+    return [
+      'UNTRUSTED_SERVER',
+      `the browser does not trust the server's certificate: its CA is unknown, it is not for ${hostname}, or it has expired ${hint}`,
+    ];
+  }
   if (!navigator.onLine) {
     return ['NO_RESPONSE', 'the browser is offline'];
   }
-  const { protocol, origin } = new URL(url);
-  const causes = ['the server is unreachable', "the page's Content-Security-Policy forbids the URL"];
+  const causes = [`no server responds at ${origin}`, "the page's Content-Security-Policy forbids the URL"];
   if (protocol === 'https:') {
-    causes.splice(1, 0, `the browser does not trust its certificate (open ${origin}/health to see)`);
-  } else if (self.origin.startsWith('https:')) {
+    causes.splice(1, 0, `the browser does not trust its certificate for ${hostname} ${hint}`);
+  } else if (isSecurePage) {
     causes.splice(1, 0, 'the browser blocks http as mixed content of an https page');
   } else {
     causes.splice(1, 0, 'it expects https');

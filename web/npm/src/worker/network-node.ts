@@ -37,13 +37,26 @@ const CAUSES: Record<string, Cause> = {
   ETIMEDOUT: ['NO_RESPONSE', 'the connection timed out'],
   UND_ERR_CONNECT_TIMEOUT: ['NO_RESPONSE', 'the connection timed out'],
   ERR_SSL_WRONG_VERSION_NUMBER: ['NOT_A_PEER', 'the server does not speak TLS; check the scheme and port of the URL'],
+  CERT_HAS_EXPIRED: ['UNTRUSTED_SERVER', "the server's certificate has expired, or this machine's clock is ahead"],
+  CERT_NOT_YET_VALID: [
+    'UNTRUSTED_SERVER',
+    "the server's certificate is not valid yet; check the clocks of both machines",
+  ],
   HPE_INVALID_CONSTANT: ['NOT_A_PEER', 'the server does not speak HTTP; check the scheme and port of the URL'],
 };
 
-function diagnose(_url: string, thrown: unknown): Cause {
+function diagnose(url: string, thrown: unknown): Cause {
   const cause = ((thrown as Error).cause ?? thrown) as NodeJS.ErrnoException;
   const code = String(cause.code);
-  if (/CERT|UNABLE_TO_VERIFY/.test(code)) {
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    const { hostname } = new URL(url);
+    const names = (cause as { cert?: tls.PeerCertificate }).cert?.subjectaltname ?? 'another host';
+    return [
+      'UNTRUSTED_SERVER',
+      `the server's certificate is for ${names}, not for ${hostname}; connect by one of its names, or add this one to it (--tls-name)`,
+    ];
+  }
+  if (!(code in CAUSES) && /CERT|UNABLE_TO_VERIFY/.test(code)) {
     return [
       'UNTRUSTED_SERVER',
       `the server's certificate is not trusted: ${cause.message} (trust a private CA with config.connect.serverCaFile)`,

@@ -31,6 +31,20 @@ const NO_UPGRADE: Cause = [
     'the server must be of version 0.3 or later, and a Content-Security-Policy must list the ws or wss URL in connect-src',
 ];
 
+const PROBE_BYTES_MAX = 1_000;
+
+/** Returns nothing for the response of a working server. It quotes no body, whose text may change with each response. */
+function judgeProbe(url: string, status: number, body: string): Cause | undefined {
+  const text = `${url} responded with HTTP status ${status}`;
+  if (body.includes('transport/tls-required')) {
+    return ['NOT_A_PEER', 'this port requires TLS; use https:// or wss://'];
+  }
+  if (status === 404 || (status === 200 && !body.includes('"challenge"'))) {
+    return ['NOT_A_PEER', `${text}, and not as a server of this database; check the port and path of the URL`];
+  }
+  return status === 200 ? undefined : ['OTHER', text];
+}
+
 export class Network {
   readonly #diagnose: Diagnose;
   /** The probe URLs of servers that are down. They get no WebSocket until they respond, since Firefox delays dials by up to a minute after failed ones. */
@@ -102,16 +116,17 @@ export class Network {
 
   /** Returns why the server is down, if it is. */
   async #probe(url: string, signal: AbortSignal): Promise<Cause | undefined> {
-    const outcome = await this.#exchange(url, null, () => {}, signal);
+    let body = '';
+    const keepStart = (bytes: Uint8Array) => {
+      body += new TextDecoder().decode(bytes.subarray(0, PROBE_BYTES_MAX - body.length));
+    };
+    const outcome = await this.#exchange(url, null, keepStart, signal);
     // Under a rate limit, probes would use up the requests that the dials need.
     if (typeof outcome === 'number' && outcome < 500) {
       this.#down.delete(url);
     } else {
       this.#down.add(url);
     }
-    if (outcome === 200) {
-      return undefined;
-    }
-    return typeof outcome === 'number' ? ['OTHER', `${url} responded with HTTP status ${outcome}`] : outcome;
+    return typeof outcome === 'number' ? judgeProbe(url, outcome, body) : outcome;
   }
 }

@@ -83,9 +83,10 @@ final class AcceptingSocketFactory extends SSLSocketFactory {
         }
     }
 
+    /** Any page may read this constant response. Otherwise a browser would report a wrong origin. */
     private static SSLException rejectPlainHttp(Socket plain) throws IOException {
         String response = "HTTP/1.1 400 Bad Request\r\nContent-Type: application/json\r\nContent-Length: "
-                + USE_HTTPS.length() + "\r\nConnection: close\r\n\r\n" + USE_HTTPS;
+                + USE_HTTPS.length() + "\r\nAccess-Control-Allow-Origin: *\r\nConnection: close\r\n\r\n" + USE_HTTPS;
         plain.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
         plain.shutdownOutput();
         // Closing with the request unread would reset the connection, and the client could lose the response.

@@ -33,6 +33,10 @@ public record DeviceCalls(
                     "Configure { mode: 'server', url }, since browsers and Node sync through a server only.",
             Cause.NO_CREDENTIAL, "Call auth.login in the expiration handler.",
             Cause.LOGIN_REJECTED, "Check the token and the provider that the app passes to auth.login.",
+            Cause.OTHER_DATABASE, "Give DittoConfig the id of a database that the server has (--database).",
+            Cause.WRONG_ADDRESS, "Give DittoConfig the URL of the server's HTTP port, such as https://host:4080.",
+            Cause.CONNECTION_DENIED,
+                    "Allow the page's origin with the server's --cors-origin, and check the URL and the connection request handler.",
             Cause.UNTRUSTED_SERVER,
                     "Give the server a trusted certificate for the name in the URL. In Node, serverCaFile trusts a private CA.");
 

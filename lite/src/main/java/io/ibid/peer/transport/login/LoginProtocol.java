@@ -35,6 +35,9 @@ public final class LoginProtocol {
 
     private static final int OK = 200;
     private static final int UNAUTHORIZED = 401;
+    private static final int NOT_FOUND = 404;
+    private static final int SERVER_ERROR = 500;
+    private static final String CHECK_URL = "; check the port and path of the URL";
 
     private final String databaseId;
     private final String peerKey;
@@ -92,10 +95,15 @@ public final class LoginProtocol {
         try {
             body = Json.parse(json);
         } catch (MalformedException e) {
-            throw new ConnectionException(Kind.NOT_A_PEER, status + " and a body that is not JSON");
+            throw new ConnectionException(
+                    Kind.NOT_A_PEER,
+                    status + " and a body that is not JSON" + (statusCode < SERVER_ERROR ? CHECK_URL : ""));
         }
         if (statusCode == UNAUTHORIZED) {
             throw new LoginRejectedException(kind(body, Kind.LOGIN_REJECTED), reason(body), clientInfo(body));
+        }
+        if (statusCode == NOT_FOUND) {
+            throw new ConnectionException(kind(body, Kind.NOT_A_PEER), status + ": " + reason(body) + CHECK_URL);
         }
         if (statusCode != OK || !(body instanceof Value.Struct struct)) {
             throw new ConnectionException(kind(body, Kind.OTHER), status + ": " + reason(body));
