@@ -3,16 +3,19 @@ const CHECK_INTERVAL_MS = 1_000;
 /**
  * Calls `onDeleted` when the site's data is cleared, until `signal` aborts. Chromium goes on accepting writes to the deleted files, and OPFS has no
  * event for that. But it closes the connections of IndexedDB, so an empty database there gives the alarm. Polling covers the other cases.
+ *
+ * Returns a function that looks for the file now, and calls back unless it is deleted.
  */
 export function watchDeletion(
   folder: FileSystemDirectoryHandle,
   file: string,
   signal: AbortSignal,
   onDeleted: () => void,
-): void {
+): (confirmed: () => void) => void {
   const report = () => signal.aborted || onDeleted();
-  const check = () => folder.getFileHandle(file).catch((error) => error.name === 'NotFoundError' && report());
-  const timer = setInterval(check, CHECK_INTERVAL_MS);
+  const confirm = (confirmed = () => {}) =>
+    folder.getFileHandle(file).then(confirmed, (error) => (error.name === 'NotFoundError' ? report() : confirmed()));
+  const timer = setInterval(confirm, CHECK_INTERVAL_MS);
   signal.addEventListener('abort', () => clearInterval(timer));
 
   const opening = globalThis.indexedDB?.open('ibid-deletion-watch');
@@ -23,4 +26,5 @@ export function watchDeletion(
     opening.result.onversionchange = close;
     signal.addEventListener('abort', close);
   });
+  return confirm;
 }

@@ -35,8 +35,12 @@ export async function openDisk(directory: string): Promise<Disk> {
       handles.push(await acquire((await folder.getFileHandle(name, { create: true })) as OpfsFile));
     }
     // An uncaught error ends this worker, and its successor creates a new database.
-    watchDeletion(folder, FILE_NAMES[0], closed.signal, () => reportError(new Error(CLEARED)));
-    return { files: new HostFiles('opfs', directory, handles, residence), crypto: browserCrypto, close };
+    const confirmExistence = watchDeletion(folder, FILE_NAMES[0], closed.signal, () => reportError(new Error(CLEARED)));
+    return {
+      files: new HostFiles('opfs', directory, handles, residence, confirmExistence),
+      crypto: browserCrypto,
+      close,
+    };
   } catch (error) {
     await close();
     throw openingError(directory, error);
@@ -87,7 +91,7 @@ function openingError(directory: string, cause: unknown): DittoError {
   if (isHeld(cause)) {
     return new DittoError(
       'store/persistence-directory-locked',
-      `${subject}: a tab that does not respond holds its files; close that tab`,
+      `${subject}: a tab that does not respond holds its files; close that tab, or restart the browser`,
       { cause },
     );
   }

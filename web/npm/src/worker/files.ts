@@ -46,15 +46,23 @@ export class HostFiles {
   readonly kind: 'opfs' | 'files' | 'memory';
   readonly path: string;
   error = '';
+  readonly confirmExistence: (confirmed: () => void) => void;
   readonly #handles: Handle[];
   readonly #residence: Residence;
   #buffer = new Uint8Array(0);
 
-  constructor(kind: HostFiles['kind'], path: string, handles: Handle[], residence = UNKNOWN_RESIDENCE) {
+  constructor(
+    kind: HostFiles['kind'],
+    path: string,
+    handles: Handle[],
+    residence = UNKNOWN_RESIDENCE,
+    confirmExistence = (confirmed: () => void) => confirmed(),
+  ) {
     this.kind = kind;
     this.path = path;
     this.#handles = handles;
     this.#residence = residence;
+    this.confirmExistence = confirmExistence;
   }
 
   indexOf(name: (typeof FILE_NAMES)[number]): number {

@@ -137,3 +137,22 @@ test('site data in chromium', needs('chromium'), async (t) => {
     assert.ok(await tab.run(hasNote));
   });
 });
+
+test('no write resolves into files that chromium has deleted', needs('chromium'), async (t) => {
+  const runtime = await launch(t, 'chromium');
+  const tab = await runtime.tab();
+  const devTools = await tab.page.createCDPSession();
+  const clear = (storageTypes) => devTools.send('Storage.clearDataForOrigin', { origin: runtime.origin, storageTypes });
+  await tab.run(open);
+  await clear('all');
+  await tab.run(writeNote);
+  await tab.reload();
+  await tab.run(open);
+  assert.ok(await tab.run(hasNote));
+
+  // This closes no IndexedDB connection. Chromium keeps the files locked afterwards, so only the order of events is checked.
+  tab.log.length = 0;
+  await clear('file_systems');
+  await tab.run(() => void rows("INSERT INTO notes DOCUMENTS ({'_id': 2})").then(() => console.log('resolved')));
+  assert.match(await until(() => tab.log.find((line) => /resolved|data was cleared/.test(line))), /data was cleared/);
+});

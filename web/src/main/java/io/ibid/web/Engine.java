@@ -63,7 +63,7 @@ public final class Engine {
                 loop,
                 loop,
                 loop,
-                loop.fsyncs(),
+                loop.fsyncs(files::confirmExistence),
                 gate,
                 folder.deviceKey(),
                 folder.blobs(),

@@ -18,4 +18,9 @@ public interface HostFiles {
     String kind();
 
     Residence residence();
+
+    /** Calls back, now or later, unless the files are deleted. In that case the host ends the engine. */
+    default void confirmExistence(Runnable confirmed) {
+        confirmed.run();
+    }
 }

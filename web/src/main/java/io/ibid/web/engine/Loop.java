@@ -85,13 +85,21 @@ public final class Loop implements Clock, Timers, Offload, Randomness, Executor 
         execute(() -> done.accept(failureOf(work)));
     }
 
-    /** Runs its work once a turn finds no other task, so that the writes whose messages are queued share one fsync. */
-    public Offload fsyncs() {
+    /**
+     * Runs its work once a turn finds no other task, so that the writes whose messages are queued share one fsync.
+     *
+     * @param check starts before each fsync, so that the two overlap, and must call back before the outcome is reported
+     */
+    public Offload fsyncs(Consumer<Runnable> check) {
         return (work, done) -> execute(() -> {
             if (fsyncs.isEmpty()) {
                 fsyncDueMs = monotonicMs() + TURN_MS;
             }
-            fsyncs.add(() -> done.accept(failureOf(work)));
+            fsyncs.add(() -> {
+                @Nullable Throwable[] failure = new Throwable[1];
+                check.accept(() -> execute(() -> done.accept(failure[0])));
+                failure[0] = failureOf(work);
+            });
         });
     }
 

@@ -48,6 +48,8 @@ public final class JsFiles implements HostFiles, Residence {
         String mark();
 
         double settle(String mark);
+
+        void confirmExistence(Task confirmed);
     }
 
     private final Host host;
@@ -74,6 +76,11 @@ public final class JsFiles implements HostFiles, Residence {
     @Override
     public Residence residence() {
         return this;
+    }
+
+    @Override
+    public void confirmExistence(Runnable confirmed) {
+        host.confirmExistence(confirmed::run);
     }
 
     @Override
