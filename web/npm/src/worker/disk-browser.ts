@@ -8,6 +8,7 @@ import { MemoryFile } from './memory-file.ts';
 const RETRY_MS = 10;
 const RETRIES = 3_000;
 
+const PARENT = 'ibid';
 const PLACE = 'ibid_place';
 
 const CLEARED = "the site's data was cleared, so the database starts empty, as a new device";
@@ -28,7 +29,7 @@ export async function openDisk(directory: string): Promise<Disk> {
       handles.push(...FILE_NAMES.map(() => new MemoryFile()));
       return { files: new HostFiles('memory', directory, handles), crypto: browserCrypto, close };
     }
-    const parent = await root.getDirectoryHandle('ibid', { create: true });
+    const parent = await root.getDirectoryHandle(PARENT, { create: true });
     const folder = await parent.getDirectoryHandle(folderName(directory), { create: true });
     const residence = await residenceOf(folder);
     for (const name of FILE_NAMES) {
@@ -62,11 +63,26 @@ function folderName(directory: string): string {
 export async function opfsRoot(): Promise<FileSystemDirectoryHandle | undefined> {
   if (!navigator.storage?.getDirectory || !('FileSystemSyncAccessHandle' in globalThis)) return undefined;
   try {
-    return await navigator.storage.getDirectory();
+    const root = await navigator.storage.getDirectory();
+    return (await root.getDirectoryHandle(PARENT).catch(() => opensFiles(root))) ? root : undefined;
   } catch (error) {
     // Private windows and blocked site data. Any other failure may pass, and must not hide the stored database.
     if (['SecurityError', 'UnknownError', 'NotSupportedError'].includes((error as Error).name)) return undefined;
     throw error;
+  }
+}
+
+/** WebKitGTK has the whole API, but no backend for its handles. `openDisk` reports any other failure. */
+async function opensFiles(root: FileSystemDirectoryHandle): Promise<boolean> {
+  const name = `ibid-probe-${crypto.randomUUID()}`;
+  try {
+    const file = (await root.getFileHandle(name, { create: true })) as OpfsFile;
+    (await file.createSyncAccessHandle()).close();
+    return true;
+  } catch (error) {
+    return (error as Error).name !== 'NotSupportedError';
+  } finally {
+    await Promise.allSettled([root.removeEntry(name)]);
   }
 }
 
