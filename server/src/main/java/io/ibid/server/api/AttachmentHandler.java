@@ -51,10 +51,9 @@ public final class AttachmentHandler {
             ByteRange range = requestedRange(exchange, etag, content.length());
             boolean isCached = Objects.requireNonNullElse(exchange.header(HeaderNames.IF_NONE_MATCH), "")
                     .contains(etag);
-            if (!isCached && !exchange.isHead()) {
-                // A failed download from an object store, or a damaged first chunk, still gets its status here.
-                content.read(range == null ? 0 : range.start(), 1);
-            }
+            ByteRange sent = range == null ? new ByteRange(0, content.length()) : range;
+            // Read before the response begins, so that damage or a failing object store gets its status.
+            byte[] first = isCached || exchange.isHead() ? new byte[0] : piece(content, sent.start(), sent);
             ServerResponseHeaders headers = exchange.response().headers();
             headers.set(HeaderNames.ETAG, etag);
             headers.set(HeaderNames.ACCEPT_RANGES, "bytes");
@@ -65,10 +64,10 @@ public final class AttachmentHandler {
             if (isCached) {
                 exchange.response().status(304).send();
             } else if (range == null) {
-                send(exchange, 200, content, new ByteRange(0, content.length()));
+                send(exchange, 200, content, sent, first);
             } else {
                 headers.set(HeaderNames.CONTENT_RANGE, range.header(content.length()));
-                send(exchange, 206, content, range);
+                send(exchange, 206, content, sent, first);
             }
         }
     }
@@ -97,19 +96,26 @@ public final class AttachmentHandler {
         return range != null && applies ? ByteRange.of(range, length) : null;
     }
 
-    private static void send(Exchange exchange, int status, HeldContent content, ByteRange range) {
+    private static void send(Exchange exchange, int status, HeldContent content, ByteRange range, byte[] first) {
         exchange.sendUncompressed(
-                status, BYTES, range.end() - range.start(), out -> copy(content, range, exchange.principal(), out));
+                status,
+                BYTES,
+                range.end() - range.start(),
+                out -> copy(content, range, first, exchange.principal(), out));
     }
 
-    private static void copy(HeldContent content, ByteRange range, Principal principal, OutputStream out)
+    private static void copy(HeldContent content, ByteRange range, byte[] first, Principal principal, OutputStream out)
             throws IOException {
         for (long offset = range.start(); offset < range.end(); offset += PIECE_BYTES) {
             if (!principal.isValid()) {
                 throw new IOException("the credential of " + principal.name() + " has expired or was revoked");
             }
-            out.write(content.read(offset, (int) Math.min(PIECE_BYTES, range.end() - offset)));
+            out.write(offset == range.start() ? first : piece(content, offset, range));
         }
+    }
+
+    private static byte[] piece(HeldContent content, long offset, ByteRange range) {
+        return content.read(offset, (int) Math.min(PIECE_BYTES, range.end() - offset));
     }
 
     // ---- uploads

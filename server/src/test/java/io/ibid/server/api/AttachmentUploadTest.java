@@ -2,6 +2,7 @@ package io.ibid.server.api;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.attachment.ContentDigest;
 import io.ibid.core.store.record.AttachmentId;
@@ -11,10 +12,12 @@ import io.ibid.server.RawConnection;
 import io.ibid.server.RealServer;
 import io.ibid.server.http.Limits;
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Random;
@@ -91,6 +94,23 @@ public class AttachmentUploadTest {
                         .put("len", Value.of(content.length()))
                         .build());
         assertThat(download("GET", content).body()).isEqualTo(content);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 100_000, 300_000})
+    void a_damaged_file_fails_its_download_until_it_is_uploaded_again(int damageAt) throws Exception {
+        String content = random(400_001 + damageAt / 1_000);
+        assertStored(upload(server, BYTES, content), content);
+        byte[] damaged = content.getBytes(ISO_8859_1);
+        damaged[damageAt] ^= 1;
+        Files.write(server.database.directory().resolve("ditto_attachments/" + idOf(content)), damaged);
+        if (damageAt < 256 << 10) { // before the response begins
+            assertThat(download("GET", content).body()).contains("store/corrupt");
+        } else {
+            assertThatThrownBy(() -> download("GET", content)).isInstanceOf(IOException.class);
+        }
+        assertThat(download("GET", content).statusCode()).isEqualTo(404);
+        assertStored(upload(server, BYTES, content), content);
     }
 
     @ParameterizedTest
