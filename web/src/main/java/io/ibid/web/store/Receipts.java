@@ -69,11 +69,13 @@ final class Receipts {
         }
     }
 
-    /** Stored as {@code [sentAt, reply]}. */
+    /** Stored as {@code [sentAt, reply]}. A bare reply counts as the oldest. */
     private record Receipt(long sentAt, Value.Struct reply) {
         static Receipt decode(Value stored) {
-            List<Value> pair = ((Value.Array) stored).elements();
-            return new Receipt(((Value.Int) pair.get(0)).value(), (Value.Struct) pair.get(1));
+            return stored instanceof Value.Array pair
+                    ? new Receipt(((Value.Int) pair.elements().get(0)).value(), (Value.Struct)
+                            pair.elements().get(1))
+                    : new Receipt(0, (Value.Struct) stored);
         }
 
         Value encode() {
