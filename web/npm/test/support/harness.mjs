@@ -8,8 +8,9 @@
 // `globalThis`, where it also finds `until`. In Node a tab is a process. Run `npm run build` first.
 import { execFileSync, fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import { until } from './project/scenario.mjs';
 import { findProgram, project, serve, temporaryFolder } from './project.mjs';
 
 export { until } from './project/scenario.mjs';
@@ -146,6 +147,9 @@ class BrowserRuntime {
     this.#launching = undefined;
     if (child) {
       await kill(child, -child.pid);
+      // Puppeteer removes its preferences from Firefox's profile after the exit, which would race with the next launch.
+      const preferences = ['user.js', 'prefs.js.puppeteer'].map((name) => join(this.directory, 'profile', name));
+      await until(() => !preferences.some(existsSync));
     }
   }
 
