@@ -1,6 +1,6 @@
 package io.ibid.core.storage.journal;
 
-import com.google.re2j.Pattern;
+import io.ibid.core.storage.file.FileNames;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.journal.Journal.Home;
 import io.ibid.core.threshold.DiskThreshold;
@@ -13,8 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The files of a journal in flight, which take turns. For whoever writes. */
 final class Segments {
 
-    /** Earlier versions wrote {@code .log}, which invites log cleaners. */
-    private static final Pattern NAME = Pattern.compile("journal-[0-9]+\\.(wal|log)");
+    private static final String PREFIX = "journal-";
 
     private final Folder folder;
     private final long fileBytes;
@@ -31,10 +30,11 @@ final class Segments {
         this.home = home;
     }
 
-    /** The journal's files in the folder. */
+    /** The journal's files in the folder. Earlier versions wrote {@code .log}, which invites log cleaners. */
     static List<String> names(Folder folder) throws IOException {
         return folder.names().stream()
-                .filter(name -> NAME.matcher(name).matches())
+                .filter(name ->
+                        FileNames.isNumbered(name, PREFIX, ".wal") || FileNames.isNumbered(name, PREFIX, ".log"))
                 .toList();
     }
 
@@ -87,7 +87,7 @@ final class Segments {
     }
 
     private Segment make() throws IOException {
-        return new Segment(folder, "journal-" + ++made + ".wal", fileBytes);
+        return new Segment(folder, PREFIX + ++made + ".wal", fileBytes);
     }
 
     /** Closes the files; with that, a new beginning can be made. */

@@ -1,7 +1,6 @@
 package io.ibid.core.storage.sorted;
 
-import com.google.re2j.Matcher;
-import com.google.re2j.Pattern;
+import io.ibid.core.storage.file.FileNames;
 import io.ibid.core.storage.file.Folder;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -15,15 +14,20 @@ import java.util.List;
  * @param number unique in the store
  */
 record TableName(long recency, long number) {
-    private static final Pattern FILE = Pattern.compile("([1-9][0-9]{0,17})-([1-9][0-9]{0,17})\\.table");
+    private static final String SUFFIX = ".table";
 
     /** The tables in a folder, oldest first. */
     static List<TableName> in(Folder folder) throws IOException {
         List<TableName> names = new ArrayList<>();
         for (String file : folder.names()) {
-            Matcher name = FILE.matcher(file);
-            if (name.matches()) {
-                names.add(new TableName(Long.parseLong(name.group(1)), Long.parseLong(name.group(2))));
+            int dash = file.indexOf('-');
+            if (dash < 0 || !file.endsWith(SUFFIX)) {
+                continue;
+            }
+            String recency = file.substring(0, dash);
+            String number = file.substring(dash + 1, file.length() - SUFFIX.length());
+            if (FileNames.isPositiveNumber(recency) && FileNames.isPositiveNumber(number)) {
+                names.add(new TableName(Long.parseLong(recency), Long.parseLong(number)));
             }
         }
         names.sort(Comparator.comparingLong(TableName::recency).thenComparingLong(TableName::number));
@@ -31,6 +35,6 @@ record TableName(long recency, long number) {
     }
 
     String file() {
-        return recency + "-" + number + ".table";
+        return recency + "-" + number + SUFFIX;
     }
 }
