@@ -20,7 +20,10 @@ public final class MemoryStorage implements Storage {
 
     private volatile @Nullable Node root;
     private volatile boolean closed;
-    private final AtomicInteger openSnapshots = new AtomicInteger();
+
+    /** {@link #closeSnapshots} replaces the counter, which closes all snapshots that it counts. */
+    private volatile AtomicInteger openSnapshots = new AtomicInteger();
+
     private final AtomicLong syncs = new AtomicLong();
 
     /** An empty storage. */
@@ -45,7 +48,6 @@ public final class MemoryStorage implements Storage {
     @Override
     public Snapshot snapshot() {
         checkOpen();
-        openSnapshots.incrementAndGet();
         return new TreeSnapshot(root);
     }
 
@@ -86,6 +88,11 @@ public final class MemoryStorage implements Storage {
         return syncs.get();
     }
 
+    @Override
+    public void closeSnapshots() {
+        openSnapshots = new AtomicInteger();
+    }
+
     /** @throws IllegalStateException while snapshots are open; the storage then stays open */
     @Override
     public void close() {
@@ -109,9 +116,11 @@ public final class MemoryStorage implements Storage {
     private final class TreeSnapshot implements Snapshot {
         private final @Nullable Node root;
         private final AtomicBoolean closed = new AtomicBoolean();
+        private final AtomicInteger countedIn = openSnapshots;
 
         private TreeSnapshot(@Nullable Node root) {
             this.root = root;
+            countedIn.incrementAndGet();
         }
 
         @Override
@@ -137,12 +146,12 @@ public final class MemoryStorage implements Storage {
         @Override
         public void close() {
             if (closed.compareAndSet(false, true)) {
-                openSnapshots.decrementAndGet();
+                countedIn.decrementAndGet();
             }
         }
 
         private void checkOpen() {
-            if (closed.get()) {
+            if (closed.get() || !countedIn.equals(openSnapshots)) {
                 throw new IbidException(ErrorCode.STORE_CLOSED, "the snapshot is closed");
             }
         }

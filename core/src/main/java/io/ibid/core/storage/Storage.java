@@ -61,7 +61,7 @@ public interface Storage extends AutoCloseable {
     /** How many times {@link #sync} has made a log durable since open, as the backend itself counts it. */
     long syncs();
 
-    /** Closes the snapshots that others still hold, whose reads then fail with {@code store/closed}. Only engines with files offer this. */
+    /** Closes the snapshots that others still hold, whose reads then fail with {@code store/closed}. Not every wrapper offers this. */
     default void closeSnapshots() {
         throw new UnsupportedOperationException(getClass().getName() + " does not track its snapshots");
     }

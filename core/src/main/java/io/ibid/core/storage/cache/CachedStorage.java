@@ -105,6 +105,11 @@ public final class CachedStorage implements Storage {
     }
 
     @Override
+    public void closeSnapshots() {
+        storage.closeSnapshots();
+    }
+
+    @Override
     public void close() {
         storage.close();
     }

@@ -74,6 +74,10 @@ public final class DatabaseDirectory implements AutoCloseable {
             }
             this.identity = new StoreIdentity(options.databaseId(), deviceKey.publicPoint(), place);
             releases.push(durable::close);
+            if (leadership == null) {
+                // Closing does not wait for every reader, such as a poll of the sync status.
+                releases.push(durable::closeSnapshots);
+            }
             this.scratch = new ScratchStorage(path.resolve("ditto_replication"), engine);
             releases.push(scratch::close);
             Blobs local = FolderBlobs.inDatabase(path, cipher);

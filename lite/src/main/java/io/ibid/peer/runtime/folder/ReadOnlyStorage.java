@@ -29,6 +29,11 @@ record ReadOnlyStorage(Storage storage, Supplier<IbidException> refusal) impleme
     }
 
     @Override
+    public void closeSnapshots() {
+        storage.closeSnapshots();
+    }
+
+    @Override
     public void close() {
         storage.close();
     }
