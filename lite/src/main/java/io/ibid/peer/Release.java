@@ -8,7 +8,7 @@ import java.util.Properties;
 /** What this software is. */
 public final class Release {
     /** Its version. */
-    public static final String VERSION = "0.3.0";
+    public static final String VERSION = "0.4.0";
 
     private static final String UNKNOWN = "unknown";
 
