@@ -14,6 +14,7 @@ import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.store.Losses;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Refusals;
@@ -22,6 +23,7 @@ import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteRightsHistory;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.CommitChain;
+import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.read.ReadSettings;
@@ -149,6 +151,26 @@ class StoreThresholdTest {
                 assertThat(Lab.process(device).database().sync().status().undeliveredWork())
                         .hasSize(Math.min(documents, 2));
             }
+        }
+    }
+
+    @Test
+    void a_full_list_of_losses_drops_delivered_work_first_and_counts_it() {
+        try (Tuning.Scope scope = install(StoreThreshold.LOSS_ROWS, 2)) {
+            Lab lab = new Lab();
+            SimulatedPeer device = lab.peer(false);
+            lab.start(device, List.of());
+            Losses losses = Lab.process(device).database().losses();
+            for (String id : List.of("undelivered", "a", "b", "c")) {
+                Loss loss = new Loss(Loss.DAMAGED, "lost")
+                        .withDocument(new DocumentKey("cars", DocumentId.of(Value.of(id))))
+                        .withUndelivered(id.equals("undelivered"));
+                losses.add(List.of(loss, loss), failure -> assertThat(failure).isNull());
+                lab.run(1_000);
+            }
+            assertThat(losses.rows())
+                    .extracting(row -> row.get(row.get("count") instanceof Value.Int ? "count" : "document_id"))
+                    .containsExactlyInAnyOrder(Value.of("undelivered"), Value.of("c"), Value.of(2));
         }
     }
 

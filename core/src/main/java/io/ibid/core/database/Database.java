@@ -22,6 +22,7 @@ import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.LocalState;
+import io.ibid.core.store.Losses;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
@@ -44,6 +45,7 @@ public final class Database {
     private final CommitPublisher publisher;
     private final WritePath writer;
     private final LocalState localState;
+    private final Losses losses;
     private final SyncEngine sync;
     private final Requests requests;
     private final Attachments attachments;
@@ -85,6 +87,8 @@ public final class Database {
                 : new CommitPublisher(store, liveQueries::onCommit, sessions);
         this.writer = new WritePath(env, config, store, publisher);
         this.localState = new LocalState(store::published, writer);
+        this.losses = new Losses(store::published, writer);
+        store.register(losses);
         this.sync = new SyncEngine(
                 config.sync(),
                 env,
@@ -217,6 +221,11 @@ public final class Database {
     /** Reads on any thread, updates on the loop. What this node keeps besides documents. */
     public LocalState localState() {
         return localState;
+    }
+
+    /** Reads on any thread, additions on the loop. What was lost. */
+    public Losses losses() {
+        return losses;
     }
 
     /** Loop. Calls the listener with each later commit, in order, once it is published. The commit is open only during the call. */

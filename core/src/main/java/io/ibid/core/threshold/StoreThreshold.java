@@ -97,6 +97,8 @@ public enum StoreThreshold implements Threshold {
     FORMER_RIGHTS_BYTES(Range.limit(16 << 10)),
     /** The most documents that {@code system:undelivered} lists as waiting, and the most that it lists for another reason. */
     UNDELIVERED_ROWS(Range.limit(20_000)),
+    /** The most rows of {@code system:losses}, besides the one that counts the omitted rows. */
+    LOSS_ROWS(Range.limit(10_000)),
     /** How many collections a device lists in {@code __small_peer_info}. */
     PEER_INFO_COLLECTIONS(Range.limit(32)),
     /** How many subscriptions a device lists in {@code __small_peer_info}. */

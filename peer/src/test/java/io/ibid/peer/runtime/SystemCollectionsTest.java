@@ -6,10 +6,19 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.LossTable;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
+import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.peer.runtime.statement.Caller;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
 import io.ibid.peer.runtime.statement.Execution;
@@ -91,6 +100,36 @@ class SystemCollectionsTest {
 
         reopen(true, new TreeMap<>());
         assertThat(refused(count, Caller.HTTP_ADMIN)).contains("not available on a server");
+    }
+
+    @Test
+    void a_loss_is_listed_and_diagnosed_until_it_is_dismissed() {
+        reopen(false, new TreeMap<>());
+        Loss event = new Loss(Loss.DAMAGED, "A file is damaged.");
+        DocumentKey order = new DocumentKey("orders", DocumentId.of(Value.of(7)));
+        database.close();
+        try (Storage storage =
+                StoreKind.of(directory).engine(DataCipher.NONE).open(directory.resolve("ditto_store"), Profile.SMALL)) {
+            try (Snapshot snapshot = storage.snapshot()) {
+                Batch batch = new Batch();
+                List<Loss> losses = List.of(event, event.withDocument(order).withUndelivered(true));
+                LossTable.additions(snapshot, losses, 5).forEach(put -> put.writeTo(batch, 0));
+                storage.write(batch);
+            }
+        }
+        reopen(false, new TreeMap<>());
+        assertThat(
+                        run(
+                                "SELECT collection, document_id, was_undelivered, `time` FROM system:losses WHERE document_id = 7"))
+                .isEqualTo("{\"collection\":\"orders\",\"document_id\":7,\"time\":5,\"was_undelivered\":true}");
+        String diagnosis = "SELECT message FROM system:sync_diagnosis WHERE cause = 'data_lost'";
+        assertThat(run(diagnosis)).contains("damaged: 2, of which 1 had undelivered work. A file is damaged.");
+
+        run("DELETE FROM system:losses WHERE collection = 'orders'");
+        assertThat(run("SELECT detail FROM system:losses")).isEqualTo("{\"detail\":\"A file is damaged.\"}");
+        reopen(false, new TreeMap<>());
+        run("DELETE FROM system:losses WHERE reason = 'damaged'");
+        assertThat(run(diagnosis)).isEmpty();
     }
 
     @Test

@@ -12,6 +12,9 @@ public interface SystemTarget {
     /** The collection whose rows DELETE passes to {@link Target#giveUp} instead, as part of the transaction. */
     String UNDELIVERED = "undelivered";
 
+    /** Likewise for {@link Target#dismissLoss}. */
+    String LOSSES = "losses";
+
     /**
      * Adds a row.
      *

@@ -62,6 +62,11 @@ public interface Target {
         return false;
     }
 
+    /** Removes a row of {@code system:losses}, and returns whether this target can do that. */
+    default boolean dismissLoss(String rowId) {
+        return false;
+    }
+
     /** As {@link #giveUp} for the present user, but only if a change of the document was refused. */
     default boolean giveUpRefused(String collection, DocumentId id) {
         return false;

@@ -325,6 +325,9 @@ public final class Execution {
 
     private static boolean removeSystemRow(String collection, Row row, Target target) {
         SystemTarget system = target.system();
+        if (collection.equals(SystemTarget.LOSSES)) {
+            return row.documentId().value() instanceof Value.Text(String id) && target.dismissLoss(id);
+        }
         if (!collection.equals(SystemTarget.UNDELIVERED)) {
             return system.delete(collection, row.documentId());
         }

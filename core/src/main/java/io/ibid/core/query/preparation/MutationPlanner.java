@@ -32,8 +32,8 @@ final class MutationPlanner {
     private static final String SUBSCRIPTIONS = "sync_subscriptions";
 
     /** The system collections whose rows may be deleted. */
-    private static final List<String> DELETABLE =
-            List.of("request_history", "completed_requests", SUBSCRIPTIONS, SystemTarget.UNDELIVERED);
+    private static final List<String> DELETABLE = List.of(
+            "request_history", "completed_requests", SUBSCRIPTIONS, SystemTarget.UNDELIVERED, SystemTarget.LOSSES);
 
     private final Preparation preparation;
 

@@ -114,7 +114,7 @@ public final class Apply {
             case Change.Renewal renewal -> tables.renew(renewal.storeId());
         }
         for (SidePut side : change.sidePuts()) {
-            side(side);
+            side.writeTo(batch, commit);
         }
         Metadata.Head head = base.head();
         if (change.makesCommit()) {
@@ -163,20 +163,6 @@ public final class Apply {
         output.flushIfFull(batch);
         if (output.hasOverflowed()) {
             touched.clear();
-        }
-    }
-
-    private void side(SidePut side) {
-        byte[] value = side.value();
-        if (value == null) {
-            batch.remove(side.key());
-        } else {
-            batch.put(
-                    side.key(),
-                    new ByteWriter(value.length + 10)
-                            .varint(commit)
-                            .bytes(value)
-                            .toByteArray());
         }
     }
 

@@ -13,6 +13,8 @@ import io.ibid.core.store.change.NodeEffects;
 import io.ibid.core.store.change.Proposal;
 import io.ibid.core.store.change.Refusals;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
@@ -156,6 +158,16 @@ public final class Head {
     /** A change of the local state. */
     public Change localState(List<SidePut> writes) {
         return new Change.LocalEntries(lastTime(), writes);
+    }
+
+    /** A change that adds rows to {@code system:losses}. */
+    public Change addLosses(List<Loss> losses) {
+        return localState(lossPuts(losses));
+    }
+
+    /** The side puts with which another change adds rows to {@code system:losses}. Readers see them with the next published state. */
+    public List<SidePut> lossPuts(List<Loss> losses) {
+        return LossTable.additions(image().snapshot(), losses, wallMs());
     }
 
     /** Gives the store a new id: it was restored to an older state, or runs twice. */

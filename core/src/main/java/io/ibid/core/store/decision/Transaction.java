@@ -25,6 +25,7 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Edited;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.References;
 import io.ibid.core.store.image.SidePut;
@@ -340,6 +341,11 @@ public final class Transaction implements Target {
                 entry -> entry.id().toString().equals(attachmentId));
     }
 
+    @Override
+    public boolean dismissLoss(String rowId) {
+        return sidePuts.add(LossTable.removal(rowId));
+    }
+
     private boolean giveUpContents(
             DocumentKey key, @Nullable String userId, Predicate<UndeliveredContents.Entry> isMeant) {
         return sidePuts.addAll(retainer.contentRemovals(
@@ -517,7 +523,8 @@ public final class Transaction implements Target {
     public Change seal() {
         Iterable<Change.DocumentChange> documents = sealDocuments();
         if (!documents.iterator().hasNext()
-                && UndeliveredContents.removedBy(sidePuts).isEmpty()) {
+                && UndeliveredContents.removedBy(sidePuts).isEmpty()
+                && sidePuts.stream().noneMatch(LossTable::isWrittenBy)) {
             return sidePuts.isEmpty() ? Change.NOTHING : head.beside(sidePuts);
         }
         return commit(documents);

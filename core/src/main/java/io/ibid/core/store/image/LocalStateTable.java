@@ -7,6 +7,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
+import java.util.Arrays;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +57,11 @@ public final class LocalStateTable {
                 - (before == null
                         ? 0L
                         : write.key().length + behindCommit(before).remaining());
+    }
+
+    public static boolean isIn(String namespace, byte[] key) {
+        byte[] prefix = prefix(namespace).toByteArray();
+        return key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length);
     }
 
     /** Throws if the entry cannot be decoded. */

@@ -1,5 +1,6 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -65,7 +66,11 @@ public final class LoginTable {
     // ---- users
 
     public static int presentNumber(Image image) {
-        return LocalStateTable.get(image.snapshot(), LOGIN, PRESENT) instanceof Value.Int(long number)
+        return presentNumber(image.snapshot());
+    }
+
+    private static int presentNumber(Snapshot snapshot) {
+        return LocalStateTable.get(snapshot, LOGIN, PRESENT) instanceof Value.Int(long number)
                 ? Math.toIntExact(number)
                 : 0;
     }
@@ -97,8 +102,12 @@ public final class LoginTable {
 
     /** The user who has logged in last; null before the first login. */
     public static @Nullable User present(Image image) {
-        String name = Integer.toString(presentNumber(image));
-        return user(name, LocalStateTable.get(image.snapshot(), USERS, name));
+        return present(image.snapshot());
+    }
+
+    static @Nullable User present(Snapshot snapshot) {
+        String name = Integer.toString(presentNumber(snapshot));
+        return user(name, LocalStateTable.get(snapshot, USERS, name));
     }
 
     /** The present user, and the former ones who had retained copies at the last change of user. */

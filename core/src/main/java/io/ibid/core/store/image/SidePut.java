@@ -1,7 +1,9 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.storage.Batch;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.value.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,5 +18,15 @@ public record SidePut(byte[] key, byte @Nullable [] value) {
     /** The resume token of a sender; null bytes void it. */
     public static SidePut token(StoreId sender, byte @Nullable [] bytes) {
         return new SidePut(Keys.token(sender), bytes);
+    }
+
+    public void writeTo(Batch batch, long commit) {
+        if (value == null) {
+            batch.remove(key);
+        } else {
+            batch.put(
+                    key,
+                    new ByteWriter(value.length + 8).varint(commit).bytes(value).toByteArray());
+        }
     }
 }

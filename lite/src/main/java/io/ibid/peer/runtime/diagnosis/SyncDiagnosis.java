@@ -74,6 +74,11 @@ public final class SyncDiagnosis implements SystemCollection {
     }
 
     private List<Finding> findings() {
+        return Stream.concat(syncFindings().stream(), LossCheck.findings(database).stream())
+                .toList();
+    }
+
+    private List<Finding> syncFindings() {
         Throwable failure = database.writer().readOnlyCause();
         if (failure != null) {
             return List.of(new Finding(

@@ -33,6 +33,7 @@ final class BundleContents {
             "sync_subscriptions",
             "sync_degradations",
             "sync_diagnosis",
+            "losses",
             "undelivered",
             "unsynced_evictions",
             "transports_info");

@@ -1,0 +1,50 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Something that this peer has lost, or knows that a remote peer has lost: a row of {@code system:losses}.
+ *
+ * @param reason a stable code, such as {@link #DAMAGED}. docs/reference/system-collections.md lists the codes
+ * @param detail one sentence for people
+ * @param document null if the loss concerns no single document, or if that is unknown
+ * @param content the attachment, if its content was lost
+ * @param wasUndelivered whether the loss includes work that no remote peer had; null if that is unknown
+ * @param userId the login of that work's author; null stands for the present user
+ */
+public record Loss(
+        String reason,
+        String detail,
+        @Nullable DocumentKey document,
+        @Nullable AttachmentId content,
+        @Nullable Boolean wasUndelivered,
+        @Nullable String userId) {
+
+    /** A file of this peer was damaged or missing. */
+    public static final String DAMAGED = "damaged";
+
+    /** Stands for the rows for which the list had no capacity. */
+    public static final String OMITTED = "omitted";
+
+    public Loss(String reason, String detail) {
+        this(reason, detail, null, null, null, null);
+    }
+
+    public Loss withDocument(DocumentKey lost) {
+        return new Loss(reason, detail, lost, content, wasUndelivered, userId);
+    }
+
+    public Loss withContent(AttachmentId lost) {
+        return new Loss(reason, detail, document, lost, wasUndelivered, userId);
+    }
+
+    public Loss withUndelivered(@Nullable Boolean undelivered) {
+        return new Loss(reason, detail, document, content, undelivered, userId);
+    }
+
+    public Loss withUser(@Nullable String author) {
+        return new Loss(reason, detail, document, content, wasUndelivered, author);
+    }
+}
