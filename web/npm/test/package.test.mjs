@@ -44,6 +44,11 @@ test('an old Node is named', () => {
   assert.match(run(process.execPath, '-e', script), /needs Node 22.12 or newer, and this is 20.9.0/);
 });
 
+test('a Node without WebAssembly is told so', () => {
+  const script = "require('@ibid/sdk').Ditto.open().catch((error) => console.log(error.code, error.message))";
+  assert.match(run(process.execPath, '--jitless', '-e', script), /unsupported .* needs WebAssembly .*--jitless/);
+});
+
 test('the types have no generic typed array, which TypeScript before 5.7 rejects', () => {
   const reached = run(join(sources, 'node_modules/.bin/tsc'), '--listFilesOnly', 'ditto-app.ts');
   for (const file of reached.match(/.*@ibid.*/g)) {

@@ -1,9 +1,6 @@
 import { names, type PageProbe, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
 import { locateAsset } from './assets.ts';
-import { download, type Platform, type WorkerHandle } from './platform.ts';
-
-/** A module that declares one struct type, which is valid only with Wasm GC. */
-const GC_PROBE = Uint8Array.of(0, 0x61, 0x73, 0x6d, 1, 0, 0, 0, 1, 3, 1, 0x5f, 0);
+import { download, hasWasmFeatures, type Platform, WASM_REQUIREMENT, type WorkerHandle } from './platform.ts';
 
 /** The URLs from which a worker may start, best first. */
 let scripts: string[] = [];
@@ -124,8 +121,8 @@ export const browser: Platform = {
   name: 'browser',
 
   obstacle() {
-    if (typeof WebAssembly === 'undefined' || !WebAssembly.validate(GC_PROBE)) {
-      return '@ibid/sdk needs WebAssembly with garbage collection, which this browser lacks or has turned off. Update the browser';
+    if (!hasWasmFeatures()) {
+      return `${WASM_REQUIREMENT}, which this browser lacks or has turned off. Use Chromium 137, Firefox 131, Safari or iOS 18.4, or newer`;
     }
     if (typeof Worker === 'undefined') {
       return '@ibid/sdk needs to start a worker, which it cannot do here. Open the database in a page or a dedicated worker';

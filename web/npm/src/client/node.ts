@@ -1,5 +1,5 @@
 import { messageOf } from '../errors.ts';
-import { download, type Platform } from './platform.ts';
+import { download, hasWasmFeatures, type Platform, WASM_REQUIREMENT } from './platform.ts';
 
 /** The name is a variable, so that a bundler for browsers does not copy the file. */
 function packaged(name: string): string {
@@ -13,7 +13,16 @@ export const node: Platform = {
 
   obstacle() {
     const isRecent = Number.parseInt(process.versions.node, 10) >= 22 && 'getBuiltinModule' in process;
-    return isRecent ? undefined : `@ibid/sdk needs Node 22.12 or newer, and this is ${process.versions.node}`;
+    if (!isRecent) {
+      return `@ibid/sdk needs Node 22.12 or newer, and this is ${process.versions.node}`;
+    }
+    if (!hasWasmFeatures()) {
+      // Many releases of Node 22 to 24 have exnref behind this flag. It holds for all threads, and only lets further modules compile.
+      process.getBuiltinModule('node:v8').setFlagsFromString('--experimental-wasm-exnref');
+    }
+    return hasWasmFeatures()
+      ? undefined
+      : `${WASM_REQUIREMENT}, which this process lacks. Start Node without flags that turn WebAssembly off, such as --jitless`;
   },
 
   resolve: (directory) => process.getBuiltinModule('node:path').resolve(directory),

@@ -24,6 +24,20 @@ export interface Platform {
   observeLifecycle?(suspend: () => void, resume: () => void, signal: AbortSignal): void;
 }
 
+/** A module with a struct type and a `try_table`. The engine needs both: garbage collection, and the final form of exceptions, which came later. */
+const PROBE = Uint8Array.of(
+  ...[0, 0x61, 0x73, 0x6d, 1, 0, 0, 0],
+  ...[1, 6, 2, 0x5f, 0, 0x60, 0, 0],
+  ...[3, 2, 1, 1],
+  ...[10, 8, 1, 6, 0, 0x1f, 0x40, 0, 0x0b, 0x0b],
+);
+
+export const WASM_REQUIREMENT = '@ibid/sdk needs WebAssembly with garbage collection and exnref exceptions';
+
+export function hasWasmFeatures(): boolean {
+  return typeof WebAssembly !== 'undefined' && WebAssembly.validate(PROBE);
+}
+
 export async function bodyOf(response: Response): Promise<Uint8Array<ArrayBuffer>> {
   if (!response.ok) {
     throw new Error(`${response.url} has the HTTP status ${response.status}`);

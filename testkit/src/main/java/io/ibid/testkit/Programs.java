@@ -39,6 +39,12 @@ public final class Programs {
         return require("node22", Optional.empty());
     }
 
+    /** Returns the oldest {@code node} that the npm package claims, from {@code IBID_OLDEST_NODE}. Skips or fails as {@link #require} does. */
+    public static Path requireOldestNode() {
+        Path node = Path.of(System.getenv().getOrDefault("IBID_OLDEST_NODE", "/opt/node-22.12/bin/node"));
+        return require("node-22.12", Optional.of(node).filter(Files::isExecutable));
+    }
+
     private static Stream<Path> onPath(String name) {
         return Stream.concat(
                         Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator)),

@@ -46,6 +46,19 @@ class NpmPackageTest {
         assertThat(Path.of("target/ibid-sdk-" + Release.VERSION + ".tgz")).exists();
     }
 
+    @Test
+    void thePackageRunsOnTheOldestNodeThatItClaims() throws Exception {
+        Path oldest = Programs.requireOldestNode();
+        String version = command(oldest, "-p", "process.versions.node").output().strip();
+        assertThat(SOURCES.resolve("package.json")).content().contains("\">=" + version.replace(".0", "") + "\"");
+
+        Command.Result result = command(oldest, "--test", "--test-name-pattern=README", "test/package.test.mjs")
+                .run();
+
+        assertThat(result.code()).as(result.output()).isZero();
+        assertThat(result.output()).containsPattern("pass 1\\b");
+    }
+
     static List<Path> files() throws IOException {
         try (Stream<Path> all = Files.walk(SOURCES.resolve("test"), IS_LONG ? 2 : 1)) {
             return all.filter(file -> file.toString().endsWith(".test.mjs"))
