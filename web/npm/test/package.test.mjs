@@ -3,6 +3,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { listApi } from './support/declarations.mjs';
+import { FIXTURES } from './support/fixtures.mjs';
 import { launch } from './support/harness.mjs';
 import { project, readmeExample, sources } from './support/project.mjs';
 
@@ -47,6 +49,15 @@ test('an old Node is named', () => {
 test('a Node without WebAssembly is told so', () => {
   const script = "require('@ibid/sdk').Ditto.open().catch((error) => console.log(error.code, error.message))";
   assert.match(run(process.execPath, '--jitless', '-e', script), /unsupported .* needs WebAssembly .*--jitless/);
+});
+
+test('the types keep the API of 0.3.0', () => {
+  const present = new Set(listApi(join(project(), 'node_modules/@ibid/sdk/types')));
+  const released = readFileSync(join(FIXTURES, '0.3.0/api.txt'), 'utf8').trimEnd().split('\n');
+  assert.deepEqual(
+    released.filter((line) => !present.has(line)),
+    [],
+  );
 });
 
 test('the types have no generic typed array, which TypeScript before 5.7 rejects', () => {

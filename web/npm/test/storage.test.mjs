@@ -2,34 +2,11 @@ import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { gunzipSync } from 'node:zlib';
+import { FIXTURES, readFixture, readOrders, writeFolder } from './support/fixtures.mjs';
 import { launch, runtimes, until } from './support/harness.mjs';
 import { close, hasNote, killDuringWrites, open, writeNote } from './support/storage.mjs';
 
 const status = () => ditto.storage.status();
-const FIXTURE = new URL('./fixtures/folder-1/', import.meta.url);
-
-/** Copies an encrypted folder that Node wrote in format 1. It has the note of `writeNote`. */
-async function installFixture(runtime, tab) {
-  for (const file of readdirSync(FIXTURE)) {
-    const name = file.replace('.gz', '');
-    const bytes = gunzipSync(readFileSync(new URL(file, FIXTURE)));
-    if (runtime.name === 'node') {
-      mkdirSync(join(runtime.directory, 'fixture'), { recursive: true });
-      writeFileSync(join(runtime.directory, 'fixture', name), bytes);
-    } else {
-      await tab.run(
-        async (_, { name, base64 }) => {
-          let folder = await navigator.storage.getDirectory();
-          for (const part of ['ibid', 'fixture']) folder = await folder.getDirectoryHandle(part, { create: true });
-          const target = await (await folder.getFileHandle(name, { create: true })).createWritable();
-          await (await fetch(`data:;base64,${base64}`)).body.pipeTo(target);
-        },
-        { name, base64: bytes.toString('base64') },
-      );
-    }
-  }
-}
 
 for (const name of runtimes) {
   test(`storage in ${name}`, async (t) => {
@@ -41,8 +18,8 @@ for (const name of runtimes) {
     const tab = await runtime.tab();
 
     await t.test('a folder of format 1 opens, but only with its id and its key', async () => {
-      await installFixture(runtime, tab);
       const directory = 'fixture';
+      await writeFolder(runtime, tab, directory, readFixture('folder-1'));
       await assert.rejects(tab.run(open, { directory }), { code: 'encryption/key-required' });
       await assert.rejects(tab.run(open, { directory, key: 2 }), { code: 'encryption/key-invalid' });
       await assert.rejects(tab.run(open, { directory, key: 1, id: 'other' }), /holds the database "shop", not "other"/);
@@ -52,6 +29,18 @@ for (const name of runtimes) {
       assert.equal(kind, name === 'node' ? 'files' : 'opfs');
       assert.ok(storeBytes > 0 && attachmentBytes > 90_000 && usedBytes > storeBytes + attachmentBytes);
       await tab.run(close);
+    });
+
+    await t.test('what 0.3.0 has stored opens whole, and takes writes', async () => {
+      const answers = JSON.parse(readFileSync(join(FIXTURES, '0.3.0/answers.json')));
+      for (const key of [undefined, 1]) {
+        const directory = `${name === 'node' ? name : 'chromium'}-${key ? 'encrypted' : 'plain'}`;
+        await writeFolder(runtime, tab, directory, readFixture(`0.3.0/${directory}`));
+        for (const step of [open, writeNote, close, open]) await tab.run(step, { directory, key });
+        assert.deepEqual(await tab.run(readOrders), answers[directory]);
+        assert.ok(await tab.run(hasNote));
+        await tab.run(close);
+      }
     });
 
     if (name === 'node') await testFolders(t, runtime, tab);

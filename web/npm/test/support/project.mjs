@@ -17,7 +17,7 @@ const TYPES = {
 };
 
 export const sources = join(import.meta.dirname, '../..');
-const { version } = JSON.parse(readFileSync(join(sources, 'package.json'), 'utf8'));
+export const { version } = JSON.parse(readFileSync(join(sources, 'package.json'), 'utf8'));
 export const tarball = join(sources, `../target/ibid-sdk-${version}.tgz`);
 
 const scratch = mkdtempSync(join(tmpdir(), 'ibid-web-'));
