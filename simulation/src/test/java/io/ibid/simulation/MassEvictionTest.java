@@ -10,6 +10,8 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Subscribed documents come back however many are evicted at once, and nobody is accused of breaking the protocol. */
 class MassEvictionTest extends SessionFixture {
@@ -79,5 +81,46 @@ class MassEvictionTest extends SessionFixture {
     void a_sender_that_is_told_of_too_many_reconnects_once() {
         assertThat(evictAllWhileConnected(FEW_IN_RESUME.with(SyncThreshold.QUEUED_EVICTIONS, 100)))
                 .containsExactly(FaultCode.BUSY);
+    }
+
+    /** The device has only staged the cars when the server compares, and would take the server to hold what came from there. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void a_server_with_too_many_to_name_gets_back_what_a_resumed_backfill_had_staged(boolean isKilledAfterwards) {
+        try (Tuning.Scope scope = FEW_IN_RESUME.install()) {
+            lab = Lab.slow(5_000);
+            server = lab.peer(true);
+            device = lab.peer(false);
+            lab.start(server, List.of());
+            lab.start(device, List.of(server));
+            lab.write(device, t -> Lab.insert(t, "notes", "note"));
+            insertCars(server, CARS_EVICTED);
+            lab.run(2_000);
+            lab.subscribe(device, CARS);
+            lab.run(4_000);
+            Lab.process(device).database().sync().disconnect(server.address());
+            lab.run(3_000);
+            List<String> evicted = ids().subList(0, 20);
+            lab.write(server, t -> evicted.forEach(id -> Lab.evict(t, "cars", id)));
+            assertThat(Lab.knows(device, "cars", evicted.getFirst())).isFalse();
+
+            Lab.process(device).database().sync().connect(server.address());
+            while (!Lab.knows(device, "cars", ids().getLast())) {
+                lab.run(10);
+            }
+            assertThat(evicted).allMatch(id -> Lab.knows(device, "cars", id));
+            if (isKilledAfterwards) {
+                lab.write(device, t -> Lab.insert(t, "notes", "another note"));
+                lab.run(200);
+                server.die(false);
+                lab.start(server, List.of());
+            }
+            lab.run(30_000);
+
+            assertThat(evicted).allMatch(id -> Lab.knows(server, "cars", id));
+            lab.sent.clear();
+            lab.run(30_000);
+            assertThat(lab.labels()).doesNotContain("HELLO");
+        }
     }
 }

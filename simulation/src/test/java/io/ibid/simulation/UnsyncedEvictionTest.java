@@ -322,4 +322,35 @@ class UnsyncedEvictionTest extends SessionFixture {
                 .hasSize(1);
         assertThat(retained(device)).isZero();
     }
+
+    /** The eviction was confirmed before the neighbour took the copies, and the link breaks before the device hears that it has. */
+    @Test
+    void subscribed_documents_return_from_a_neighbour_that_took_their_copies_and_then_unsubscribed() {
+        List<String> ids = IntStream.range(0, 30).mapToObj(i -> "order-" + i).toList();
+        try (Tuning.Scope scope =
+                Tuning.production().with(SyncThreshold.EVICTION_PAGE_BYTES, 100).install()) {
+            remote = lab.peer(false);
+            device = lab.peer(false);
+            lab.start(remote, List.of());
+            lab.start(device, List.of(remote), ORDERS);
+            lab.write(remote, t -> Lab.insert(t, "orders", "first"));
+            lab.write(device, t -> ids.forEach(id -> Lab.insert(t, "orders", id, "status", "OPEN")));
+            lab.write(device, t -> ids.forEach(id -> Lab.evict(t, "orders", id)));
+            lab.run(2_000);
+            goOffline();
+            goOnline();
+            lab.run(10_000);
+            lab.subscribe(remote, ORDERS);
+            while (!Lab.knows(remote, "orders", ids.getLast())) {
+                lab.time.runUntil(lab.time.nowUs() + 10);
+            }
+            lab.network.resetOne();
+            lab.unsubscribe(remote, ORDERS);
+
+            lab.run(15_000);
+
+            assertThat(ids)
+                    .allMatch(id -> Lab.field(device, "orders", id, "status").equals("OPEN"));
+        }
+    }
 }

@@ -51,9 +51,6 @@ public final class AntiEntropyFilter implements Interceptor {
     public Message inbound(SessionContext session, Message message) {
         if (message instanceof Message.Hello hello) {
             state(session).remote = hello;
-        } else if (message instanceof Message.Resume resume
-                && !resume.backfills().isEmpty()) {
-            oracle.offeredCheckpoint(peer.number());
         } else if (message instanceof Message.ResumeOk opened) {
             state(session)
                     .backfills

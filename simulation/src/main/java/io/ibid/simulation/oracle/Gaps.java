@@ -41,10 +41,6 @@ final class Gaps {
         return lost.containsKey(key);
     }
 
-    List<DocumentKey> lostDocuments() {
-        return List.copyOf(lost.keySet());
-    }
-
     boolean isOpen(DocumentKey key) {
         return closedAt.getOrDefault(key, 0L) == OPEN;
     }

@@ -267,16 +267,6 @@ public final class Guarantees {
 
     // ---- what is guaranteed
 
-    boolean isServer(int peer) {
-        return population.servers().get(peer);
-    }
-
-    boolean subscribesTo(int peer, String collection) {
-        return isServer(peer)
-                || subscribed(peer).stream()
-                        .anyMatch(query -> query.collection().equals(collection));
-    }
-
     /** The subscriptions that the peer has had from the start. */
     SortedSet<SimulatedQuery> always(int peer) {
         return always.get(peer);

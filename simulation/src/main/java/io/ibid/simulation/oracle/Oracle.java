@@ -24,7 +24,6 @@ import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.progress.ResumeToken;
 import io.ibid.core.threshold.Ablation;
-import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.population.SimulatedQuery;
@@ -316,14 +315,6 @@ public final class Oracle {
         }
     }
 
-    /** A server resumes a transfer even if it has more evictions than it can name, and the staged part may contain those documents. */
-    void offeredCheckpoint(int sender) {
-        Shown shown = shown(sender);
-        if (guarantees.isServer(sender) && shown.gaps.openSince(0).size() > SyncThreshold.RESUME_EVICTIONS.value()) {
-            shown.unreported.addAll(shown.gaps.lostDocuments());
-        }
-    }
-
     /** The sender's commit in the stored resume token; 0 without one. */
     static long position(Published state, StoreId sender) {
         Token stored = state.token(sender);
@@ -554,7 +545,7 @@ public final class Oracle {
             for (ChangeEntry entry = scan.next(); entry != null; entry = scan.next()) {
                 Record record = has.record(entry.key());
                 if (record != null
-                        && isChecked(sender, receiver, record, entry.origin(), gets)
+                        && isChecked(sender, receiver, record, gets)
                         && !record.vv().isAtMost(vv(gets, entry.key()))) {
                     throw new Violation(
                             "I4",
@@ -563,17 +554,6 @@ public final class Oracle {
                 }
             }
         }
-    }
-
-    /**
-     * A sender does not return a version to the peer from which it came, unless that peer reports an eviction. In two cases it does not, and
-     * the document comes back only by anti-entropy.
-     */
-    private boolean isEvictionUnreported(int sender, int receiver, Published gets, DocumentKey key) {
-        Shown shown = shown(receiver);
-        boolean isCopyUnwanted =
-                !gets.retained().copies(key).isEmpty() && !guarantees.subscribesTo(sender, key.collection());
-        return shown.gaps.isLost(key) && (shown.unreported.contains(key) || isCopyUnwanted);
     }
 
     /**
@@ -593,11 +573,8 @@ public final class Oracle {
         });
     }
 
-    /** @param origin the store from which the sender has its version */
-    private boolean isChecked(int sender, int receiver, Record has, @Nullable StoreId origin, Published state) {
+    private boolean isChecked(int sender, int receiver, Record has, Published state) {
         Record gets = state.record(has.key());
-        boolean isPresumedHeld =
-                state.storeId().equals(origin) && isEvictionUnreported(sender, receiver, state, has.key());
         boolean mayBePurged = has.isTombstone() && guarantees.isOutlived(has.key()) && gets == null;
         return guarantees.user(receiver).rights().mayRead(has.key())
                 && Guarantees.isWanted(
@@ -605,7 +582,7 @@ public final class Oracle {
                         has.key(),
                         gets == null ? SimulatedQuery.kind(has) : Value.MISSING,
                         gets)
-                && shares.count("I4", !mayBePurged && !isPresumedHeld && isOwed(sender, receiver, has, gets));
+                && shares.count("I4", !mayBePurged && isOwed(sender, receiver, has, gets));
     }
 
     /**

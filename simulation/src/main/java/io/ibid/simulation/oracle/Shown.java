@@ -8,7 +8,6 @@ import io.ibid.simulation.population.SimulatedQuery;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What one peer's readers have been shown. */
@@ -19,9 +18,6 @@ final class Shown {
     final BitSet seen = new BitSet();
     /** The versions whose eviction was decided: a crash may come between their commit and its publication. */
     final TreeMap<DocumentKey, VersionVector> evicted = new TreeMap<>();
-
-    /** The evictions that a server was unable to name when it was asked to resume a transfer. */
-    final TreeSet<DocumentKey> unreported = new TreeSet<>();
 
     /** What all that depends on. */
     final TreeMap<DocumentKey, VersionVector> need = new TreeMap<>();

@@ -55,6 +55,9 @@ public interface SessionContext {
     /** Has the receiver report again that these documents were evicted here. */
     void reportEvicted(List<DocumentKey> documents);
 
+    /** Whether the sender has resumed an interrupted lane although this peer has more evictions than a session names. */
+    boolean hasResumedDespiteEvictions();
+
     /** Sends an ERROR and ends the session. */
     void fail(FaultCode code, String text);
 

@@ -155,6 +155,17 @@ final class EvictionReporter {
         pageForget = lastForget;
     }
 
+    /** Sends a page of documents whose evictions the resume token need not record, because each session reports them. */
+    void sendPage(List<DocumentKey> documents) {
+        add(documents, context.head() + 1);
+        flush();
+        pageForget = documents.isEmpty() ? pageForget : lastForget;
+    }
+
+    boolean arePagesConfirmed() {
+        return backlog.isEmpty() && confirmedForget >= pageForget;
+    }
+
     /** Queues the documents for {@link #flush}. They were evicted at this commit of ours or later. */
     void add(List<DocumentKey> documents, long commit) {
         if (documents.isEmpty()) {

@@ -60,10 +60,21 @@ public final class Receiver {
         }
     }
 
+    /** How the session begins, which decides whether RESUME accounts for our evictions. */
+    private enum Start {
+        /** The token is not loaded yet. */
+        UNKNOWN,
+        WITHOUT_TOKEN,
+        WITH_TOKEN,
+        /** There were more evictions since the token than a session names. */
+        TOKEN_DROPPED
+    }
+
     private final ReceiveContext context;
     private final LocalSubscriptions queries;
     private final TokenTracker tokens;
     private final EvictionReporter evictions;
+    private final RetainedCopyReporter retainedCopies;
     private final IncomingSetAside setAside;
     private final StagingStorage.Allowance memory;
     private final ReceiveLanes lanes;
@@ -81,8 +92,7 @@ public final class Receiver {
     private final AntiEntropy antiEntropy;
 
     private Phase phase = Phase.NEW;
-    /** Also true until the token is loaded. */
-    private boolean startedWithoutToken = true;
+    private Start start = Start.UNKNOWN;
 
     /** Whether new subscriptions wait for RESUME_OK or the next unit; see {@link #onSubscriptionsChanged}. */
     private boolean defersNewQueries;
@@ -101,6 +111,7 @@ public final class Receiver {
         queries = new LocalSubscriptions(host.config(), host.access().serves(remote));
         tokens = new TokenTracker(context);
         evictions = new EvictionReporter(context);
+        retainedCopies = new RetainedCopyReporter(context, evictions);
         setAside = new IncomingSetAside(context);
         memory = registry.staging().newAllowance();
         lanes = new ReceiveLanes(queries, session.creditBytes(host.config()), this::newStaging);
@@ -141,7 +152,7 @@ public final class Receiver {
     private void prepareResume() {
         Published snapshot = context.published();
         ResumeToken token = tokens.load(snapshot);
-        startedWithoutToken = !tokens.hasPosition();
+        start = tokens.hasPosition() ? Start.WITH_TOKEN : Start.WITHOUT_TOKEN;
         readEvictions(
                 snapshot, token == null ? EvictionPosition.after(snapshot.commitId()) : token.unreported(), evicted -> {
                     Runnable offer = () -> offerStaged(() -> resume(evicted));
@@ -173,9 +184,9 @@ public final class Receiver {
      * names no evictions, so they follow in FORGET.
      */
     public void onRemoteBackfillOffer() {
-        if (startedWithoutToken) {
+        if (start == Start.UNKNOWN || start == Start.WITHOUT_TOKEN) {
             readEvictions(context.published(), EvictionPosition.after(0), evicted -> {
-                // With more, our sender has not resumed the lane.
+                // With more, our sender has not resumed the lane, or the next session reconciles.
                 if (!SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
                     evictions.addBacklog(evicted);
                     if (phase.isAfterResume()) {
@@ -184,6 +195,16 @@ public final class Receiver {
                 }
             });
         }
+    }
+
+    /**
+     * Whether the next session must reconcile again. This one finds our evicted documents by a reconciliation, which cannot see those that the
+     * remote peer has only staged, and our sender has resumed a lane that may contain some.
+     */
+    public boolean mustReconcileAgain() {
+        return phase != Phase.PREPARING
+                && start != Start.WITH_TOKEN
+                && context.session().hasResumedDespiteEvictions();
     }
 
     /** Closes the snapshot. */
@@ -203,6 +224,7 @@ public final class Receiver {
         SortedSet<QueryKey> wanted = queries.keys(context.wanted());
         tokens.restrictTo(wanted);
         if (SyncThreshold.RESUME_EVICTIONS.isExceededBy(evicted.size())) {
+            start = Start.TOKEN_DROPPED;
             tokens.invalidate(List.of());
             reconciliation.offerSurplusOf(List.of());
         }
@@ -345,6 +367,9 @@ public final class Receiver {
         }
         offers.discardUnanswered();
         tokens.noteArrived(arrivedUpTo);
+        if (mustReconcileAgain()) {
+            tokens.confirmNoEviction();
+        }
         cutLeavesBackfillOpen = lanes.backfills().size() > (cut.backfillLane() == ReceiveLanes.LIVE ? 0 : 1);
         unit.on(cut);
     }
@@ -402,6 +427,7 @@ public final class Receiver {
         }
         retryRefused();
         evictions.continueReport(tokens.arrivedUpTo());
+        retainedCopies.onTick();
         if (!unit.hasPendingCut() && lanes.liveBytes() == 0 && !lanes.hasBackfill()) {
             antiEntropy.startIfDue(this::completeQueries);
         }
@@ -447,6 +473,7 @@ public final class Receiver {
             onSubscriptionsChanged();
         }
         evictions.continueReport(tokens.arrivedUpTo());
+        retainedCopies.continueReport();
         flowControl.onUnitAcknowledged();
         progressive.onTokenChanged();
     }
@@ -508,6 +535,9 @@ public final class Receiver {
         }
         phase = phase.transitionTo(Phase.CLOSED, this);
         flowControl.close();
+        if (mustReconcileAgain()) {
+            lanes.forbidResume(); // a backfill that resumes is not reconciled
+        }
         InterruptedTransfer transfer = interrupt();
         reusable.discard();
         saver.close(transfer.reusable());

@@ -54,6 +54,9 @@ final class TokenTracker {
     /** Our commit up to which the remote peer has received our changes. */
     private long arrivedUpTo;
 
+    /** Whether this session's tokens call all evictions unreported. */
+    private boolean confirmsNoEviction;
+
     TokenTracker(ReceiveContext context) {
         this.context = context;
     }
@@ -169,6 +172,11 @@ final class TokenTracker {
         current = current == null ? null : dropParkedIfEvicted(current, current);
     }
 
+    /** From now on the tokens make the next session report all evictions, or reconcile if they are too many. */
+    void confirmNoEviction() {
+        confirmsNoEviction = true;
+    }
+
     /**
      * A parked query promises that we hold what it selected. So no query is parked at a position from before an eviction, even if it is
      * cancelled later: the evicted documents have not come back yet.
@@ -198,11 +206,7 @@ final class TokenTracker {
      * @param unconfirmed the sender knew of all evictions before this position at this CUT
      */
     ResumeToken after(Message.Cut cut, EvictionPosition unconfirmed, SortedSet<QueryKey> complete) {
-        // While an evicted version is in flight to the remote peer, a later session would assume that we hold it.
-        EvictionPosition arrived = EvictionPosition.after(Math.min(arrivedUpTo, evictedAt));
-        EvictionPosition unreported = arrivedUpTo >= evictedAt
-                ? unconfirmed
-                : unconfirmed.min(current == null ? arrived : arrived.max(current.unreported()));
+        EvictionPosition unreported = confirmsNoEviction ? EvictionPosition.after(0) : unreported(unconfirmed);
         long nowMs = context.wallMs();
         ResumeToken next = current == null
                 ? new ResumeToken(cut.commit(), cut.chain(), unreported, complete, tags, new TreeMap<>(), nowMs, null)
@@ -214,6 +218,14 @@ final class TokenTracker {
         return next.partial() != null || partial.isEmpty()
                 ? next
                 : next.withPartial(new ResumeToken.Partial(partial, null, tags));
+    }
+
+    /** While an evicted version is in flight to the remote peer, a later session would assume that we hold it. */
+    private EvictionPosition unreported(EvictionPosition unconfirmed) {
+        EvictionPosition arrived = EvictionPosition.after(Math.min(arrivedUpTo, evictedAt));
+        return arrivedUpTo >= evictedAt
+                ? unconfirmed
+                : unconfirmed.min(current == null ? arrived : arrived.max(current.unreported()));
     }
 
     /** The token that holds once a progressive batch is applied. Before the first CUT it records nothing else. */

@@ -58,6 +58,13 @@ public final class Sender {
         }
     }
 
+    /** The state of the lanes that were resumed although this peer has more evictions than a session names. */
+    private enum ResumedDespiteEvictions {
+        NONE,
+        IN_FLIGHT,
+        DELIVERED
+    }
+
     private final SyncHost host;
     private final SessionContext session;
     private final RemotePeer remote;
@@ -70,6 +77,7 @@ public final class Sender {
     private final SendPump pump;
 
     private Phase phase = Phase.AWAITING_RESUME;
+    private ResumedDespiteEvictions resumedDespiteEvictions = ResumedDespiteEvictions.NONE;
 
     public Sender(SyncHost host, SessionContext session, RemotePeer remote, SessionKey key, FrameWriter out) {
         this.host = host;
@@ -289,16 +297,32 @@ public final class Sender {
     private void resume(SendLane lane, Message.BackfillOffer offer, int resumedBackfill, Published snapshot) {
         lane.resume(offer);
         unit.onLaneResumed();
+        if (hasTooManyEvictions(snapshot)) {
+            resumedDespiteEvictions = ResumedDespiteEvictions.IN_FLIGHT;
+        }
         sendResumeOk(lane, List.of(), resumedBackfill, offer.checkpoint().commit(), snapshot);
     }
 
     /**
      * Whether this side can name all evictions that an interrupted lane may contain. The remote peer would never send back one that
-     * is left out. A server with a resume token resumes backfills regardless: its devices rely on that over bad links.
+     * is left out. A server with a resume token resumes regardless, since its devices rely on that over bad links, and reconciles afterwards.
      */
     private boolean canReportEvictions(Published snapshot) {
-        return !SyncThreshold.RESUME_EVICTIONS.isExceededBy(snapshot.image().evictions())
+        return !hasTooManyEvictions(snapshot)
                 || (host.access().serves(remote) && snapshot.token(remote.storeId()) != null);
+    }
+
+    private static boolean hasTooManyEvictions(Published snapshot) {
+        return SyncThreshold.RESUME_EVICTIONS.isExceededBy(snapshot.image().evictions());
+    }
+
+    public boolean hasResumedDespiteEvictions() {
+        return resumedDespiteEvictions != ResumedDespiteEvictions.NONE;
+    }
+
+    /** Whether the remote peer has applied all lanes that were {@linkplain #hasResumedDespiteEvictions resumed despite evictions}. */
+    public boolean hasDeliveredResumedLanes() {
+        return resumedDespiteEvictions == ResumedDespiteEvictions.DELIVERED;
     }
 
     // ---- opening lanes
@@ -362,6 +386,9 @@ public final class Sender {
 
     public void on(Message.Ack ack) {
         unit.on(ack);
+        if (hasResumedDespiteEvictions() && !lanes.hasBackfill()) {
+            resumedDespiteEvictions = ResumedDespiteEvictions.DELIVERED;
+        }
         context.staging().onAck();
         context.statistics().onAck();
         context.setAside().onAck(!lanes.hasBackfill(), retained::isRefused);

@@ -446,6 +446,11 @@ public final class Session implements Link.Handler, SessionContext {
         receiver().reportEvicted(documents);
     }
 
+    @Override
+    public boolean hasResumedDespiteEvictions() {
+        return sender().hasResumedDespiteEvictions();
+    }
+
     // ---- outgoing messages
 
     @Override
@@ -590,7 +595,9 @@ public final class Session implements Link.Handler, SessionContext {
                 if (needsPing && !hasSentCut) {
                     send(new Message.Ping(false, nowMs()));
                 }
-                if (isOpen) {
+                if (isOpen && receiver().mustReconcileAgain() && sender().hasDeliveredResumedLanes()) {
+                    fail(FaultCode.BUSY, "reconnecting to compare: a resumed transfer may have held evicted documents");
+                } else if (isOpen) {
                     receiver().onTick();
                 }
             }

@@ -1,0 +1,107 @@
+package io.ibid.core.sync.receive;
+
+import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.store.image.RetainedDocuments;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.subscription.Selection;
+import io.ibid.core.threshold.SyncThreshold;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Requests the evicted documents that our queries select and whose copies we still retain. A neighbour may have taken such a copy in an
+ * earlier session, long after the eviction was confirmed, and assumes that we hold what we sent it. Nothing stored tells which neighbour
+ * that was, so each session names these documents in FORGET once, a page at a time. A server needs no report, because its ACK releases the
+ * copy. Loop only.
+ */
+final class RetainedCopyReporter {
+    private enum Phase {
+        /** Most copies are released before the first tick, and need no report. */
+        BEFORE_FIRST_TICK,
+        BETWEEN_PAGES,
+        SCANNING,
+        DONE
+    }
+
+    /** @param last the last entry that the scan has passed; null if no entry follows it */
+    private record Page(List<DocumentKey> documents, RetainedDocuments.@Nullable Entry last) {}
+
+    private final ReceiveContext context;
+    private final EvictionReporter evictions;
+    private Phase phase;
+    private RetainedDocuments.@Nullable Entry position;
+
+    RetainedCopyReporter(ReceiveContext context, EvictionReporter evictions) {
+        this.context = context;
+        this.evictions = evictions;
+        this.phase = context.remote().isServer() ? Phase.DONE : Phase.BEFORE_FIRST_TICK;
+    }
+
+    void onTick() {
+        if (phase == Phase.BEFORE_FIRST_TICK) {
+            try (Published snapshot = context.published()) {
+                phase = snapshot.retained().count() == 0 ? Phase.DONE : Phase.BETWEEN_PAGES;
+            }
+        }
+        continueReport();
+    }
+
+    /** Sends the next page once all earlier pages are confirmed. */
+    void continueReport() {
+        if (phase != Phase.BETWEEN_PAGES || !evictions.arePagesConfirmed()) {
+            return;
+        }
+        phase = Phase.SCANNING;
+        Published snapshot = context.published();
+        List<SubscriptionQuery> queries = context.wanted();
+        RetainedDocuments.Entry after = position;
+        context.scan(snapshot, () -> readPage(snapshot, queries, after), page -> {
+            position = page.last;
+            phase = position == null ? Phase.DONE : Phase.BETWEEN_PAGES;
+            evictions.sendPage(evictions.revealable(page.documents));
+        });
+    }
+
+    /** Off the loop. */
+    private static Page readPage(
+            Published snapshot, List<SubscriptionQuery> queries, RetainedDocuments.@Nullable Entry after) {
+        RetainedDocuments retained = snapshot.retained();
+        ListBudget budget = new ListBudget(SyncThreshold.EVICTION_PAGE_BYTES.intValue());
+        List<DocumentKey> documents = new ArrayList<>();
+        RetainedDocuments.Entry last = after;
+        while (true) {
+            List<RetainedDocuments.Entry> entries = retained.after(last, SyncThreshold.CHANGE_SCAN_ENTRIES.intValue());
+            if (entries.isEmpty()) {
+                return new Page(documents, null);
+            }
+            for (RetainedDocuments.Entry entry : entries) {
+                if (isMissed(snapshot, retained, queries, entry.key())) {
+                    if (!budget.tryAdd(entry.key(), 0)) {
+                        return new Page(documents, last);
+                    }
+                    documents.add(entry.key());
+                }
+                last = entry;
+            }
+        }
+    }
+
+    /** Whether a query selects a copy that has changes which the stored document lacks. */
+    private static boolean isMissed(
+            Published snapshot, RetainedDocuments retained, List<SubscriptionQuery> queries, DocumentKey key) {
+        List<SubscriptionQuery> onCollection = queries.stream()
+                .filter(query -> query.collection().equals(key.collection()))
+                .toList();
+        if (onCollection.isEmpty()) {
+            return false;
+        }
+        Record stored = snapshot.record(key);
+        return retained.copies(key).stream()
+                .map(RetainedDocuments.Copy::record)
+                .filter(copy -> stored == null || !copy.vv().isAtMost(stored.vv()))
+                .anyMatch(copy -> onCollection.stream().anyMatch(query -> Selection.selects(query, copy)));
+    }
+}
