@@ -141,6 +141,7 @@ final class EncryptionTest {
         byte[] newer = intact.clone();
         newer[16] = 2;
         Files.write(file, newer);
+        Files.write(folder().resolve("ibid_encryption.copy"), newer);
         assertRefused(1, new EncryptionExceptionReason.MetadataCorrupt());
         CRC32 crc = new CRC32();
         crc.update(newer, 0, newer.length - 4);
@@ -211,7 +212,7 @@ final class EncryptionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"*.table", "ditto_attachments/*", "device_key", "small_peer_info.json", "ibid.log"})
+    @ValueSource(strings = {"*.table", "ditto_attachments/*", "small_peer_info.json", "ibid.log"})
     void a_changed_byte_is_detected(String glob) throws IOException {
         create(1);
         assertThat(Inspection.run(options(folder(), 1))).isEmpty();

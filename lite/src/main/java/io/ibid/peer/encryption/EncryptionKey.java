@@ -58,7 +58,7 @@ public final class EncryptionKey {
             throw new IbidException(
                     ErrorCode.ENCRYPTION_METADATA_CORRUPT,
                     subject + " cannot be decrypted, because its ibid_encryption is damaged or missing;"
-                            + " use an intact copy or a backup");
+                            + " put an intact copy of that file back, restore a backup, or delete the database");
         }
         int scheme = wrapped[MAGIC.length] & 0xff;
         if (scheme != SCHEME) {

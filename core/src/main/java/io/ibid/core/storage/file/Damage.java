@@ -16,6 +16,13 @@ public final class Damage {
         return String.valueOf(damage.getMessage()).replace(REMEDY, "");
     }
 
+    /** A path as one word of a shell's command. */
+    public static String quoted(Object path) {
+        String text = path.toString();
+        boolean isPlain = text.chars().allMatch(c -> Character.isLetterOrDigit(c) || "/\\._-:".indexOf(c) >= 0);
+        return isPlain ? text : '"' + text + '"';
+    }
+
     /** @param fault such as "the file CURRENT is missing" */
     public static IbidException atOpening(Object store, String fault) {
         String remedy = store instanceof Folder folder ? folder.remedy() : REMEDY;

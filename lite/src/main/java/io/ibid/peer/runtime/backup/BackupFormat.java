@@ -30,7 +30,8 @@ final class BackupFormat {
     static final String AUTH_FOLDER = "ditto_auth";
 
     /** The names of the files of that folder that a backup may hold. None of them leads out of the folder. */
-    static final Pattern AUTH_FILE = Pattern.compile("(?!place-|log-)[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(?<!\\.new)");
+    static final Pattern AUTH_FILE =
+            Pattern.compile("(?!place-|log-|device_key\\.copy)[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}(?<!\\.new)");
 
     /** The paths below a database's log folder that a backup may hold: those of the audit log. None of them leads out of the folder. */
     static final Pattern LOG_FILE =

@@ -1,45 +1,76 @@
 package io.ibid.peer.runtime.folder;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.file.Damage;
+import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.KeyCopies;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
-/** The file {@code ibid_encryption}: a folder's data key, wrapped by the user's key. It counts only if the {@link FormatMarker} says "encrypted". */
+/**
+ * The file {@code ibid_encryption} and its copy: a folder's data key, wrapped by the user's key. They count only if the {@link FormatMarker} says
+ * "encrypted".
+ */
 final class DataKeyFile {
-    static final String FILE = "ibid_encryption";
+    private static final Logger LOG = Logs.of(DataKeyFile.class);
 
     /** More than any scheme needs. */
     private static final int READ_BYTES = 4 << 10;
 
     private DataKeyFile() {}
 
-    /** @throws IbidException one of the five {@code encryption/…} errors */
+    /**
+     * Changes no file.
+     *
+     * @throws IbidException one of the five {@code encryption/…} errors
+     */
     static DataCipher open(Path folder, @Nullable EncryptionKey key) {
-        String subject = "the database in " + folder;
-        if (!FormatMarker.isEncrypted(folder)) {
+        return open(folder, FormatMarker.isEncrypted(folder), key);
+    }
+
+    /** As {@link #open(Path, EncryptionKey)}, whatever the marker says. */
+    static DataCipher open(Path folder, boolean isEncrypted, @Nullable EncryptionKey key) {
+        if (!isEncrypted) {
             if (key == null) {
                 return DataCipher.NONE;
             }
             throw new IbidException(
                     ErrorCode.ENCRYPTION_KEY_UNEXPECTED,
-                    subject + " is not encrypted, but an encryption key was given; omit the key, or first encrypt it"
-                            + " with ibid convert --new-encryption-key FILE or DittoFactory.changeEncryptionKey");
+                    subject(folder) + " is not encrypted, but an encryption key was given; omit the key, or first"
+                            + " encrypt it with DittoFactory.changeEncryptionKey or: ibid convert --data "
+                            + Damage.quoted(folder) + " --new-encryption-key FILE");
         }
         if (key == null) {
             throw new IbidException(
                     ErrorCode.ENCRYPTION_KEY_REQUIRED,
-                    subject + " is encrypted; give its key with --encryption-key FILE"
+                    subject(folder) + " is encrypted; give its key with --encryption-key FILE"
                             + " or DittoConfig.Builder.encryptionKey");
         }
-        return key.unwrap(read(folder.resolve(FILE)), subject);
+        return unwrap(folder, key).cipher();
+    }
+
+    private static KeyCopies.Unwrapped unwrap(Path folder, EncryptionKey key) {
+        return KeyCopies.unwrap(
+                key,
+                read(folder.resolve(KeyCopies.FILES.getFirst())),
+                read(folder.resolve(KeyCopies.FILES.getLast())),
+                subject(folder),
+                cipher -> DeviceKeyFiles.isSealedWith(folder.resolve(DatabaseDirectory.AUTH), cipher));
+    }
+
+    private static String subject(Path folder) {
+        return "the database in " + folder;
     }
 
     /** Whether the folder is encrypted with this key. */
@@ -54,6 +85,37 @@ final class DataKeyFile {
         }
     }
 
+    /** A data key that opens neither the device key nor the store is another folder's. Those files are then intact, and must not be salvaged. */
+    static void requireOwnKey(Path folder, DataCipher cipher) {
+        if (cipher.encrypts()
+                && !DeviceKeyFiles.isSealedWith(folder.resolve(DatabaseDirectory.AUTH), cipher)
+                && MarkerRepair.owner(folder, cipher) == null) {
+            throw new IbidException(
+                    ErrorCode.ENCRYPTION_METADATA_CORRUPT,
+                    subject(folder) + " cannot be decrypted, because its ibid_encryption does not belong to its other"
+                            + " files; put the right copy of that file back, restore a backup, or delete the database");
+        }
+    }
+
+    static boolean exists(Path folder) {
+        return KeyCopies.FILES.stream().anyMatch(name -> Files.exists(folder.resolve(name)));
+    }
+
+    /** Rewrites the copy that is damaged, missing or outdated. The caller holds the folder's lock, and the key fits. */
+    static void repair(Path folder, EncryptionKey key) throws IOException {
+        byte[] wrapped = unwrap(folder, key).wrapped();
+        for (String name : KeyCopies.FILES) {
+            Path file = folder.resolve(name);
+            if (!Arrays.equals(read(file), wrapped)) {
+                boolean isUpgrade = name.equals(KeyCopies.FILES.getLast()) && !Files.exists(file);
+                DurableFile.write(file, wrapped, true);
+                if (!isUpgrade) {
+                    LOG.warn("The file {} was damaged, missing or outdated, and is restored from its copy", file);
+                }
+            }
+        }
+    }
+
     private static byte[] read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             return in.readNBytes(READ_BYTES);
@@ -64,12 +126,23 @@ final class DataKeyFile {
         }
     }
 
-    /** Replaces the file atomically. */
-    static void write(Path file, EncryptionKey key, DataCipher cipher) {
-        try {
-            DurableFile.write(file, key.wrap(cipher), true);
-        } catch (IOException e) {
-            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot write " + file + ": " + e, e);
+    /** Replaces the two files, each atomically. */
+    static void write(Path folder, EncryptionKey key, DataCipher cipher) {
+        byte[] wrapped = key.wrap(cipher);
+        for (String name : KeyCopies.FILES) {
+            try {
+                DurableFile.write(folder.resolve(name), wrapped, true);
+            } catch (IOException e) {
+                throw new IbidException(ErrorCode.STORE_BACKEND, "cannot write " + folder.resolve(name) + ": " + e, e);
+            }
         }
+    }
+
+    static void delete(Path folder) throws IOException {
+        for (String name : KeyCopies.FILES) {
+            Files.deleteIfExists(folder.resolve(name));
+            Files.deleteIfExists(folder.resolve(name + ".new"));
+        }
+        DurableDirectory.sync(folder);
     }
 }

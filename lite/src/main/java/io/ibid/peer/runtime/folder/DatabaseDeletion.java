@@ -3,43 +3,75 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.encryption.DataCipher;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Deletes a closed database and leaves other files in its directory alone. The {@link FormatMarker} records the deletion first and is removed
- * last, so a crash never leaves a part of a database that could be opened.
+ * last, so a crash never leaves a part of a database that could be opened. Needs neither a key nor free space.
  */
 public final class DatabaseDeletion {
     private static final String ENTRIES =
-            "{ditto_store,ditto_auth,ditto_attachments,ditto_replication,ditto_system_info,ditto_logs,ibid_encryption,ibid_encryption.new,ibid_salvage,ibid_damaged-*,ibid_diverged,ibid_set_aside-*}";
+            "{ditto_store,ditto_auth,ditto_attachments,ditto_replication,ditto_system_info,ditto_logs,ibid_encryption*,ibid_format.new,ibid_staged,ibid_reserve,ibid_salvage,ibid_damaged-*,ibid_diverged,ibid_set_aside-*}";
 
     private DatabaseDeletion() {}
 
     /**
      * Deletes the database, if the directory holds one, and the directory if that leaves it empty.
      *
-     * @throws IbidException {@code store/persistence-directory-locked} while the database is open, and as {@link FormatMarker#check}
+     * @throws IbidException {@code store/persistence-directory-locked} while the database is open, {@code store/backend} for the directory of
+     *     another database, {@code store/format} for that of another SDK
      */
     public static void delete(Path directory, String databaseId) {
-        if (!FormatMarker.hasDatabase(directory)) {
+        if (!FormatMarker.hasDatabase(directory)
+                && !FormatMarker.isDeleting(directory)
+                && !MarkerRepair.isIbids(directory)) {
             return;
         }
         try (DirectoryLock lock = DirectoryLock.acquire(directory)) {
             if (!FormatMarker.isDeleting(directory)) {
-                FolderUpdate.recover(directory);
-                FormatMarker.check(directory, databaseId);
+                requireOwner(directory, databaseId);
                 FormatMarker.markDeleting(directory);
             }
             completeIfBegun(directory);
             lock.closeAndDelete();
+        } catch (IOException e) {
+            throw failure(directory, e);
         }
         if (Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
             // A directory with files of the application, or a mount point, stays.
             boolean unused = directory.toFile().delete();
+        }
+    }
+
+    /** A marker that names the database suffices, also in a newer format: an app that was downgraded has no other way out. */
+    private static void requireOwner(Path directory, String databaseId) {
+        MarkerText marker = FormatMarker.read(directory);
+        if (marker.isDamaged()
+                ? !MarkerRepair.isIbids(directory)
+                : marker.databaseId().isEmpty()) {
+            throw FormatMarker.unknownFormat(directory);
+        }
+        String owner = marker.isDamaged() ? ownerOfStore(directory) : marker.databaseId();
+        if (owner != null) {
+            FormatMarker.requireOwner(directory, owner, databaseId);
+        }
+    }
+
+    /** Null if the store does not tell, as without its key or on a full disk. The caller's word then counts. */
+    private static @Nullable String ownerOfStore(Path directory) {
+        try {
+            return DataKeyFile.exists(directory) ? null : MarkerRepair.owner(directory, DataCipher.NONE);
+        } catch (IbidException unreadable) {
+            if (unreadable.code() == ErrorCode.STORE_DIRECTORY_LOCKED) {
+                throw unreadable;
+            }
+            return null;
         }
     }
 
@@ -53,8 +85,14 @@ public final class DatabaseDeletion {
             DurableDirectory.sync(directory);
             FormatMarker.remove(directory);
         } catch (IOException e) {
-            throw new IbidException(
-                    ErrorCode.STORE_BACKEND, "Cannot delete the database in " + directory + ": " + e.getMessage(), e);
+            throw failure(directory, e);
         }
+    }
+
+    private static IbidException failure(Path directory, IOException cause) {
+        return new IbidException(
+                ErrorCode.STORE_BACKEND,
+                "Cannot delete the database in " + directory + ": " + cause.getMessage(),
+                cause);
     }
 }

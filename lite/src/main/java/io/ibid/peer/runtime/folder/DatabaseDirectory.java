@@ -1,6 +1,7 @@
 package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.env.Blobs;
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.storage.MemoryStorage;
@@ -13,12 +14,14 @@ import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.engine.ProcessMemory;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The directory of one database, locked while it is open: {@code ditto_store} holds documents and sync metadata,
@@ -26,8 +29,13 @@ import org.jspecify.annotations.Nullable;
  * memory has a temporary one for blobs and key.
  */
 public final class DatabaseDirectory implements AutoCloseable {
+    private static final Logger LOG = Logs.of(DatabaseDirectory.class);
+
     /** The directory of the durable store. */
     public static final String STORE = "ditto_store";
+
+    /** The directory of the device's keys and logins. */
+    static final String AUTH = "ditto_auth";
 
     private final Deque<Runnable> releases = new ArrayDeque<>();
     private final Path path;
@@ -57,9 +65,12 @@ public final class DatabaseDirectory implements AutoCloseable {
             }
             this.encryptionKey = options.encryptionKey();
             this.cipher = DataKeyFile.open(path, encryptionKey);
+            DataKeyFile.requireOwnKey(path, cipher);
             StoreEngine engine = StoreKind.of(path).engine(cipher);
-            this.deviceKey = DeviceKey.open(path.resolve("ditto_auth"), cipher);
-            FolderResidence residence = new FolderResidence(path.resolve("ditto_auth"));
+            this.deviceKey = DeviceKey.open(
+                    path.resolve(AUTH), cipher, options.server() ? DeviceKey.IfLost.REFUSE : DeviceKey.IfLost.RENEW);
+            completeCopies();
+            FolderResidence residence = new FolderResidence(path.resolve(AUTH));
             ReplicaFolder.Marker replica = ReplicaFolder.marker(path);
             Residence place;
             if (leadership != null) {
@@ -88,6 +99,19 @@ public final class DatabaseDirectory implements AutoCloseable {
         }
     }
 
+    /** Restores the redundancy of the small files. The database opens without it, as on a full disk. */
+    private void completeCopies() {
+        try {
+            FormatMarker.complete(path);
+            if (encryptionKey != null) {
+                DataKeyFile.repair(path, encryptionKey);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "Completing the small files of {} failed, and is left to the next opening: {}", path, e.toString());
+        }
+    }
+
     /**
      * Locks a database's directory for a caller that opens the store itself, as a replica does. Creates the directory if it is absent.
      *
@@ -111,6 +135,7 @@ public final class DatabaseDirectory implements AutoCloseable {
             if (!FormatMarker.hasDatabase(path)) {
                 markNew(path, options);
             }
+            MarkerRepair.run(path, options);
             FormatMarker.check(path, databaseId).requireUsable(path, databaseId);
             return lock::close;
         } catch (Throwable e) {
@@ -124,7 +149,7 @@ public final class DatabaseDirectory implements AutoCloseable {
         if (key == null) {
             FormatMarker.mark(path, options.databaseId(), StoreKind.forNewFolder(options));
         } else {
-            DataKeyFile.write(path.resolve(DataKeyFile.FILE), key, DataCipher.random());
+            DataKeyFile.write(path, key, DataCipher.random());
             FormatMarker.markEncrypted(path, options.databaseId());
         }
     }
@@ -165,7 +190,7 @@ public final class DatabaseDirectory implements AutoCloseable {
 
     /** Opens the store of a locked directory. Never creates an empty store in place of one that was lost. */
     static Storage openStore(Path path, StoreEngine engine, Profile profile) {
-        Path auth = path.resolve("ditto_auth");
+        Path auth = path.resolve(AUTH);
         if (Files.exists(auth) && new FolderResidence(auth).isMarked()) {
             engine.requireExists(path.resolve(STORE));
         }

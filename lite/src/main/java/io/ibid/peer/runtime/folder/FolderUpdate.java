@@ -6,6 +6,7 @@ import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.EncryptionKey;
+import io.ibid.peer.encryption.KeyCopies;
 import java.io.IOException;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
@@ -66,7 +67,10 @@ final class FolderUpdate implements AutoCloseable {
 
     /** As {@link #commit}, for entries that are sealed with a new data key. */
     void commitEncrypted(EncryptionKey key, DataCipher cipher) throws IOException {
-        DataKeyFile.write(stage(DataKeyFile.FILE), key, cipher);
+        for (String name : KeyCopies.FILES) {
+            stage(name);
+        }
+        DataKeyFile.write(staged, key, cipher);
         FormatMarker.markEncrypted(staged, FormatMarker.databaseId(folder));
         FormatMarker.markUpdating(folder);
     }
@@ -80,7 +84,9 @@ final class FolderUpdate implements AutoCloseable {
     /** As {@link #close}, for an update that a crash may have interrupted. The caller holds the folder's lock. */
     static void recover(Path folder) {
         Path staged = folder.resolve(STAGED);
-        if (FormatMarker.isUpdating(folder)) {
+        // The staged marker is written last, so with it the update is complete, whatever a damaged marker has said.
+        boolean mayBeCommitted = FormatMarker.read(folder).isDamaged() && FormatMarker.knownKind(staged) != null;
+        if (FormatMarker.isUpdating(folder) || mayBeCommitted) {
             try {
                 DurableDirectory.sync(folder); // a kill may have come before the commit's own fsync
                 replaceEntries(staged, folder);
@@ -101,9 +107,7 @@ final class FolderUpdate implements AutoCloseable {
     /** After a decryption, the old data key would still open earlier copies of the files. */
     private static void deleteUnusedKey(Path staged, Path folder) throws IOException {
         if (FormatMarker.knownKind(staged) != null && !FormatMarker.isEncrypted(staged)) {
-            Files.deleteIfExists(folder.resolve(DataKeyFile.FILE));
-            Files.deleteIfExists(folder.resolve(DataKeyFile.FILE + ".new"));
-            DurableDirectory.sync(folder);
+            DataKeyFile.delete(folder);
         }
     }
 

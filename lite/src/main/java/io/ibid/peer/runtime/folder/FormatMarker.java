@@ -1,37 +1,33 @@
 package io.ibid.peer.runtime.folder;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code ibid_format} that says what a directory holds, so that it is rejected before anything in it is touched. Its first line
- * is the directory's format, which names the store, and its second the database id. Releases 0.1.0 and 0.2.0 reject every format but that
- * of RocksDB, and quote it in their error.
+ * The file {@code ibid_format} that says what a directory holds, so that it is rejected before anything in it is touched. {@link MarkerText} is
+ * its content, and {@link MarkerRepair} rebuilds it. Releases 0.1.0 and 0.2.0 reject every format but that of RocksDB, and quote it in their error.
  */
 final class FormatMarker {
     static final String FILE = "ibid_format";
 
-    /** The whole content while a {@link DatabaseDeletion} is in progress. */
-    private static final String DELETING = "ibid directory, partly deleted";
+    /** The marker's name while a {@link DatabaseDeletion} is in progress. A rename needs no free space. */
+    private static final String DELETING_FILE = "ibid_deleting";
 
-    /** The format from the commit of a {@link FolderUpdate} to its end. */
-    private static final String UPDATING = "ibid directory, partly converted";
-
-    private static final String ENCRYPTED = format(StoreKind.SORTED_FILES) + ", encrypted";
+    /** More than any marker takes. */
+    private static final int READ_BYTES = 1 << 10;
 
     private FormatMarker() {}
 
-    private static String format(StoreKind kind) {
+    static String format(StoreKind kind) {
         return switch (kind) {
-            case ROCKSDB -> "ibid directory 1";
-            case SORTED_FILES -> "ibid directory 2, sorted-files";
+            case ROCKSDB -> MarkerText.ROCKSDB;
+            case SORTED_FILES -> MarkerText.SORTED_FILES;
         };
     }
 
@@ -42,51 +38,62 @@ final class FormatMarker {
      */
     static StoreKind check(Path directory, String databaseId) {
         StoreKind kind = kind(directory);
-        String found = databaseId(directory);
-        if (!found.equals(databaseId)) {
+        requireOwner(directory, databaseId(directory), databaseId);
+        return kind;
+    }
+
+    static void requireOwner(Path directory, String found, String wanted) {
+        if (!found.equals(wanted)) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND,
-                    directory + " holds the database \"" + found + "\", not \"" + databaseId + "\"");
+                    directory + " holds the database \"" + found + "\", not \"" + wanted + "\"");
+        }
+    }
+
+    /** @throws IbidException {@code store/format} for an unknown format, and without an intact marker */
+    static StoreKind kind(Path directory) {
+        StoreKind kind = knownKind(directory);
+        if (kind == null) {
+            throw unknownFormat(directory);
         }
         return kind;
     }
 
-    /** @throws IbidException {@code store/format} for an unknown format, and without a marker */
-    static StoreKind kind(Path directory) {
-        StoreKind kind = knownKind(directory);
-        if (kind != null) {
-            return kind;
-        }
+    static IbidException unknownFormat(Path directory) {
         if (!Files.exists(directory.resolve(FILE))) {
-            throw new IbidException(
+            return new IbidException(
                     ErrorCode.STORE_FORMAT,
                     directory + " has " + (hasDatabase(directory) ? "a store but " : "") + "no file " + FILE
-                            + ", so it is not an Ibid database");
+                            + ", so it is not an Ibid database; choose another directory");
         }
-        throw new IbidException(
+        MarkerText text = read(directory);
+        String remedy = text.databaseId().isEmpty()
+                ? "choose another directory"
+                : "use a newer version of Ibid, or delete the database with DittoFactory.deleteStore";
+        return new IbidException(
                 ErrorCode.STORE_FORMAT,
-                directory + " has the format \"" + line(directory, 0) + "\"; this version reads \""
-                        + format(StoreKind.ROCKSDB) + "\" and \"" + format(StoreKind.SORTED_FILES) + "\"");
+                directory + " has the format \"" + text.format() + "\"; this version reads \"" + MarkerText.ROCKSDB
+                        + "\" and \"" + MarkerText.SORTED_FILES + "\"; " + remedy);
     }
 
-    /** Null unless the marker names a store. */
+    /** Null unless the marker is intact and names a store. */
     static @Nullable StoreKind knownKind(Path directory) {
-        String found = line(directory, 0);
+        MarkerText text = read(directory);
         for (StoreKind kind : StoreKind.values()) {
-            if (found.equals(format(kind))) {
+            if (text.says(format(kind))) {
                 return kind;
             }
         }
-        return found.equals(ENCRYPTED) ? StoreKind.SORTED_FILES : null;
+        return text.says(MarkerText.ENCRYPTED) ? StoreKind.SORTED_FILES : null;
     }
 
     static boolean isEncrypted(Path directory) {
-        return line(directory, 0).equals(ENCRYPTED);
+        return read(directory).says(MarkerText.ENCRYPTED);
     }
 
     /** Empty if the marker names no database. */
     static String databaseId(Path directory) {
-        return line(directory, 1);
+        return read(directory).databaseId();
     }
 
     /** Whether the directory has a marker or a store. */
@@ -94,53 +101,68 @@ final class FormatMarker {
         return Files.exists(directory.resolve(FILE)) || Files.exists(directory.resolve(DatabaseDirectory.STORE));
     }
 
+    /** An earlier release may have created a new database beside the marker of a deletion. */
     static boolean isDeleting(Path directory) {
-        return line(directory, 0).equals(DELETING);
+        return Files.exists(directory.resolve(FILE))
+                ? read(directory).says(MarkerText.DELETING)
+                : Files.exists(directory.resolve(DELETING_FILE));
     }
 
     static boolean isUpdating(Path directory) {
-        return line(directory, 0).equals(UPDATING);
+        return read(directory).says(MarkerText.UPDATING);
     }
 
     static void mark(Path directory, String databaseId, StoreKind kind) {
-        write(directory, format(kind) + "\n" + databaseId);
+        write(directory, format(kind), databaseId);
     }
 
     /** The {@link DataKeyFile} must be durable by now. */
     static void markEncrypted(Path directory, String databaseId) {
-        write(directory, ENCRYPTED + "\n" + databaseId);
+        write(directory, MarkerText.ENCRYPTED, databaseId);
     }
 
-    static void markDeleting(Path directory) {
-        write(directory, DELETING);
+    static void markDeleting(Path directory) throws IOException {
+        if (Files.exists(directory.resolve(FILE))) {
+            DurableFile.move(directory.resolve(FILE), directory.resolve(DELETING_FILE));
+        } else {
+            DurableFile.createEmpty(directory.resolve(DELETING_FILE));
+        }
+    }
+
+    /** Adds the checksum to the intact marker of an earlier release, and removes that of a deletion which such a release has overtaken. */
+    static void complete(Path directory) throws IOException {
+        Files.deleteIfExists(directory.resolve(DELETING_FILE));
+        MarkerText text = read(directory);
+        if (text.condition() == MarkerText.Condition.UNCHECKED) {
+            DurableFile.write(directory.resolve(FILE), MarkerText.encode(text.format(), text.databaseId()), false);
+        }
     }
 
     static void markUpdating(Path directory) {
-        write(directory, UPDATING + "\n" + databaseId(directory));
+        write(directory, MarkerText.UPDATING, databaseId(directory));
     }
 
     static void remove(Path directory) throws IOException {
-        Files.delete(directory.resolve(FILE));
+        Files.deleteIfExists(directory.resolve(DELETING_FILE));
+        Files.deleteIfExists(directory.resolve(FILE));
     }
 
-    /** Empty if the file or the line is absent. */
-    private static String line(Path directory, int index) {
+    static MarkerText read(Path directory) {
         Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {
-            return "";
+            return MarkerText.parse(new byte[0]);
         }
-        try {
-            String[] lines = new String(Files.readAllBytes(file), UTF_8).split("\n", -1);
-            return index < lines.length ? lines[index] : "";
+        try (InputStream in = Files.newInputStream(file)) {
+            return MarkerText.parse(in.readNBytes(READ_BYTES));
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot read " + file + ": " + e.getMessage(), e);
         }
     }
 
-    private static void write(Path directory, String lines) {
+    static void write(Path directory, String format, String databaseId) {
         Path file = directory.resolve(FILE);
         try {
-            DurableFile.write(file, (lines + "\n").getBytes(UTF_8), false);
+            DurableFile.write(file, MarkerText.encode(format, databaseId), false);
         } catch (IOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot write " + file + ": " + e.getMessage(), e);
         }

@@ -32,7 +32,6 @@ public final class Inspection {
     public static List<Finding> run(DatabaseOptions options) {
         DatabaseDirectory directory = new DatabaseDirectory(options);
         try {
-            directory.deviceKey().check();
             finishInterrupted(directory.durable());
             try (Snapshot snapshot = directory.durable().snapshot()) {
                 List<Finding> findings = new ArrayList<>(Check.run(snapshot));

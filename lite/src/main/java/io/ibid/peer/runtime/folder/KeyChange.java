@@ -89,6 +89,7 @@ public final class KeyChange {
             return Outcome.ENCRYPTED;
         }
         if (DataKeyFile.fits(folder, key)) {
+            DataKeyFile.repair(folder, key);
             DurableDirectory.sync(folder); // after a kill, the caller may now discard the old key
             return Outcome.UNCHANGED;
         }
@@ -97,10 +98,10 @@ public final class KeyChange {
         for (Path setAside : entries(ReplicaFolder.SET_ASIDE + "*")) {
             Path replica = setAside.resolve(options.databaseId());
             if (FormatMarker.isEncrypted(replica)) {
-                DataKeyFile.write(replica.resolve(DataKeyFile.FILE), key, cipher);
+                DataKeyFile.write(replica, key, cipher);
             }
         }
-        DataKeyFile.write(folder.resolve(DataKeyFile.FILE), key, cipher);
+        DataKeyFile.write(folder, key, cipher);
         return Outcome.ROTATED;
     }
 

@@ -10,6 +10,7 @@ import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.encryption.BrokenSealException;
 import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.encryption.KeyCopies;
 import io.ibid.peer.transport.tls.CertificateAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +33,7 @@ public final class ReplicaFolder {
     private static final String AUTH = "ditto_auth/";
     /** The keys that identify a database. The private key follows the public one, because it says that the pair is complete. */
     public static final List<String> KEY_FILES =
-            List.of(AUTH + DeviceKey.PUBLIC_FILE, AUTH + DeviceKey.PRIVATE_FILE, CertificateAuthority.FILE);
+            List.of(AUTH + DeviceKeyFiles.PUBLIC_FILE, AUTH + DeviceKeyFiles.PRIVATE_FILE, CertificateAuthority.FILE);
 
     /** The two lines of {@code ibid_cluster}. */
     public record Marker(String clusterId, String topic) {}
@@ -86,10 +87,10 @@ public final class ReplicaFolder {
         KeyPair pair = DeviceKey.generate();
         return Value.Struct.builder()
                 .put(
-                        AUTH + DeviceKey.PUBLIC_FILE,
+                        AUTH + DeviceKeyFiles.PUBLIC_FILE,
                         new Value.Binary(pair.getPublic().getEncoded()))
                 .put(
-                        AUTH + DeviceKey.PRIVATE_FILE,
+                        AUTH + DeviceKeyFiles.PRIVATE_FILE,
                         new Value.Binary(pair.getPrivate().getEncoded()))
                 .put(CertificateAuthority.FILE, new Value.Binary(CertificateAuthority.generate(databaseId)))
                 .build();
@@ -97,7 +98,7 @@ public final class ReplicaFolder {
 
     /** The device key and the CA of an existing database, by file name. Creates those that it lacks. */
     public static Value.Struct keyFiles(Path folder, String databaseId, DataCipher cipher) {
-        DeviceKey.open(folder.resolve(AUTH), cipher).check();
+        DeviceKey.open(folder.resolve(AUTH), cipher, DeviceKey.IfLost.REFUSE);
         CertificateAuthority.open(folder, databaseId, cipher);
         Value.Struct.Builder files = Value.Struct.builder();
         for (String name : KEY_FILES) {
@@ -185,7 +186,7 @@ public final class ReplicaFolder {
                     folder.resolve(SET_ASIDE + old.topic().substring(old.topic().lastIndexOf('-') + 1));
             Path kept = data.resolve(databaseId);
             FileTree.create(kept);
-            for (String name : List.of(DataKeyFile.FILE, FormatMarker.FILE)) {
+            for (String name : List.of(KeyCopies.FILES.getFirst(), KeyCopies.FILES.getLast(), FormatMarker.FILE)) {
                 if (!DatabaseDirectory.hasStore(kept) && Files.exists(folder.resolve(name))) {
                     DurableFile.write(kept.resolve(name), Files.readAllBytes(folder.resolve(name)), true);
                 }

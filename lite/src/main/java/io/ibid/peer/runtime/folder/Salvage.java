@@ -74,8 +74,7 @@ public final class Salvage {
                                 + " rebuilds it at its next start");
             }
             DataCipher cipher = DatabaseDirectory.cipherOf(options);
-            DeviceKey key = DeviceKey.open(folder.resolve("ditto_auth"), cipher);
-            key.check();
+            DeviceKey key = DeviceKey.open(folder.resolve("ditto_auth"), cipher, DeviceKey.IfLost.RENEW);
             return new Salvage(folder, cipher).replaceStore(new StoreIdentity(options.databaseId(), key.publicPoint()));
         } catch (IOException | UncheckedIOException e) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot salvage " + folder + ": " + e, e);

@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.file.Damage;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.engine.SortedEngine;
 import io.ibid.peer.engine.StoreEngine;
@@ -85,6 +86,10 @@ public enum StoreKind {
         return options.under(variables);
     }
 
+    boolean isAvailable() {
+        return this != ROCKSDB || ROCKS_ENGINE != null;
+    }
+
     /** @throws IbidException if this program cannot keep such a store in the folder */
     void requireUsable(Path folder, String databaseId) {
         if (this != ROCKSDB) {
@@ -92,7 +97,8 @@ public enum StoreKind {
         }
         if (ROCKS_ENGINE == null) {
             String remedy = FormatMarker.hasDatabase(folder)
-                    ? "convert the closed folder with: ibid convert --data " + folder + " --to " + SORTED_FILES
+                    ? "convert the closed folder with: ibid convert --data " + Damage.quoted(folder) + " --to "
+                            + SORTED_FILES
                     : "unset " + VARIABLE + " and " + PROPERTY;
             throw new IbidException(
                     ErrorCode.STORE_FORMAT,

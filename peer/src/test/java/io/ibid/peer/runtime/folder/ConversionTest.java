@@ -118,7 +118,7 @@ class ConversionTest {
         FolderUpdate killed = new FolderUpdate(folder);
         Files.move(folder.resolve("ditto_store"), killed.stage("ditto_store"));
         killed.commit(to);
-        Path keyBeforeDecryption = Files.createFile(folder.resolve(DataKeyFile.FILE));
+        Path keyBeforeDecryption = Files.createFile(folder.resolve("ibid_encryption"));
         assertThat(DatabaseDirectory.hasStore(folder)).isTrue();
         assertWholeIn(to);
         assertThat(keyBeforeDecryption).doesNotExist();

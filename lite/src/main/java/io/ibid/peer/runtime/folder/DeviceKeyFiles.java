@@ -1,0 +1,185 @@
+package io.ibid.peer.runtime.folder;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.peer.encryption.BrokenSealException;
+import io.ibid.peer.encryption.DataCipher;
+import io.ibid.peer.transport.tls.PublicPoint;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyPair;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.ECPublicKey;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.security.spec.X509EncodedKeySpec;
+import java.util.Arrays;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * The files of a {@link DeviceKey}: {@code device_key} (PKCS#8), {@code device_key.pub} (X.509), both DER, and {@code device_key.copy}, which has
+ * the public and then the private key. Any one of them may be lost. Deriving the public key proves that two keys belong together, but takes too long
+ * for each opening, so it is done only when the files disagree. One use.
+ */
+final class DeviceKeyFiles {
+    private static final Logger LOG = Logs.of(DeviceKeyFiles.class);
+
+    static final String PRIVATE_FILE = "device_key";
+    static final String PUBLIC_FILE = "device_key.pub";
+    private static final String COPY_FILE = "device_key.copy";
+    private static final List<String> FILES = List.of(PUBLIC_FILE, PRIVATE_FILE, COPY_FILE);
+
+    private static final int PUBLIC_BYTES = 91;
+
+    private final Path directory;
+    private final DataCipher cipher;
+
+    DeviceKeyFiles(Path directory, DataCipher cipher) {
+        this.directory = directory;
+        this.cipher = cipher;
+    }
+
+    /** Whether the public key has the length of a sealed one; null if its file does not tell. */
+    static @Nullable Boolean looksSealed(Path directory) {
+        long overhead = directory.resolve(PUBLIC_FILE).toFile().length() - PUBLIC_BYTES;
+        return overhead == 0 || overhead == DataCipher.OVERHEAD_BYTES ? Boolean.valueOf(overhead > 0) : null;
+    }
+
+    /** Whether the cipher opens one of the files, or there is none to tell. */
+    static boolean isSealedWith(Path directory, DataCipher cipher) {
+        DeviceKeyFiles files = new DeviceKeyFiles(directory, cipher);
+        try {
+            for (String name : FILES) {
+                if (files.read(name).length > 0) {
+                    return true;
+                }
+            }
+        } catch (IOException e) {
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND, "Cannot read the device key in " + directory + ": " + e, e);
+        }
+        return FILES.stream().noneMatch(name -> Files.exists(directory.resolve(name)));
+    }
+
+    /** Returns the key pair, and rewrites the files that do not hold it. Null if no intact private key is left. */
+    @Nullable
+    KeyPair recover() throws IOException {
+        byte[] publicBytes = read(PUBLIC_FILE);
+        byte[] privateBytes = read(PRIVATE_FILE);
+        byte[] copy = read(COPY_FILE);
+        if (Arrays.equals(copy, joined(publicBytes, privateBytes))) {
+            ECPublicKey publicKey = parsePublic(publicBytes);
+            ECPrivateKey privateKey = parsePrivate(privateBytes);
+            return publicKey == null || privateKey == null ? null : new KeyPair(publicKey, privateKey);
+        }
+        int split = Math.min(PUBLIC_BYTES, copy.length);
+        KeyPair pair = choose(
+                derive(privateBytes),
+                publicBytes,
+                derive(Arrays.copyOfRange(copy, split, copy.length)),
+                Arrays.copyOf(copy, split));
+        if (pair != null) {
+            repair(pair, publicBytes, privateBytes);
+        }
+        return pair;
+    }
+
+    /** Most damaged private keys are valid keys too, so one counts only if a public key confirms it, or if none could. */
+    private static @Nullable KeyPair choose(
+            @Nullable KeyPair first, byte[] publicBytes, @Nullable KeyPair copy, byte[] copiedPublicBytes) {
+        for (byte[] witness : List.of(publicBytes, copiedPublicBytes)) {
+            for (KeyPair pair : Arrays.asList(first, copy)) {
+                if (pair != null && Arrays.equals(pair.getPublic().getEncoded(), witness)) {
+                    return pair;
+                }
+            }
+        }
+        return parsePublic(publicBytes) == null && parsePublic(copiedPublicBytes) == null ? first : null;
+    }
+
+    /** The key is usable even if its files cannot be written, as on a full disk. */
+    private void repair(KeyPair pair, byte[] publicBytes, byte[] privateBytes) {
+        try {
+            restore(PUBLIC_FILE, publicBytes, pair.getPublic().getEncoded());
+            restore(PRIVATE_FILE, privateBytes, pair.getPrivate().getEncoded());
+            writeCopy(pair);
+        } catch (IOException e) {
+            LOG.warn(
+                    "Completing the device key in {} failed, and is left to the next opening: {}",
+                    directory,
+                    e.toString());
+        }
+    }
+
+    private void restore(String name, byte[] found, byte[] wanted) throws IOException {
+        if (!Arrays.equals(found, wanted)) {
+            cipher.writeFile(directory.resolve(name), wanted);
+            LOG.warn("The file {} was damaged, missing or outdated, and is restored", directory.resolve(name));
+        }
+    }
+
+    /** After a crash no old key is left that could come back: the private file goes first, and its new content completes the pair. */
+    void replace(KeyPair pair) throws IOException {
+        Files.deleteIfExists(directory.resolve(COPY_FILE));
+        Files.deleteIfExists(directory.resolve(PRIVATE_FILE));
+        cipher.writeFile(directory.resolve(PUBLIC_FILE), pair.getPublic().getEncoded());
+        cipher.writeFile(directory.resolve(PRIVATE_FILE), pair.getPrivate().getEncoded());
+        writeCopy(pair);
+    }
+
+    private void writeCopy(KeyPair pair) throws IOException {
+        cipher.writeFile(
+                directory.resolve(COPY_FILE),
+                joined(pair.getPublic().getEncoded(), pair.getPrivate().getEncoded()));
+    }
+
+    private static byte[] joined(byte[] first, byte[] second) {
+        return ByteBuffer.allocate(first.length + second.length)
+                .put(first)
+                .put(second)
+                .array();
+    }
+
+    /** Empty if the file is missing or its seal is broken. Any other error may pass, and is not taken for damage. */
+    private byte[] read(String name) throws IOException {
+        try {
+            return cipher.readFile(directory.resolve(name));
+        } catch (NoSuchFileException | BrokenSealException lost) {
+            return new byte[0];
+        }
+    }
+
+    /** Null unless the bytes are a private key. */
+    private static @Nullable KeyPair derive(byte[] privateBytes) {
+        ECPrivateKey key = parsePrivate(privateBytes);
+        try {
+            return key == null ? null : new KeyPair(PublicPoint.key(key), key);
+        } catch (GeneralSecurityException | IbidException | IllegalArgumentException damaged) {
+            return null;
+        }
+    }
+
+    private static @Nullable ECPrivateKey parsePrivate(byte[] bytes) {
+        try {
+            return (ECPrivateKey) KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(bytes));
+        } catch (GeneralSecurityException damaged) {
+            return null;
+        }
+    }
+
+    private static @Nullable ECPublicKey parsePublic(byte[] bytes) {
+        try {
+            ECPublicKey key = (ECPublicKey) KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(bytes));
+            return PublicPoint.isOnCurve(key) ? key : null;
+        } catch (GeneralSecurityException damaged) {
+            return null;
+        }
+    }
+}
