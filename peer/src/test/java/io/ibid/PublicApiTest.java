@@ -49,6 +49,7 @@ class PublicApiTest {
     void every_member_of_a_release_is_still_there() throws Exception {
         assertThat(lostSince("/public-api-0.1.0.txt")).isEmpty();
         assertThat(lostSince("/public-api-0.2.0.txt")).isEmpty();
+        assertThat(lostSince("/public-api-0.3.0.txt")).isEmpty();
     }
 
     /** The lines of a golden file that describe no member of today. */

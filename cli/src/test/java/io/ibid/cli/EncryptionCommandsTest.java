@@ -283,8 +283,11 @@ final class EncryptionCommandsTest {
         ok(
                 "restore --data @restored --encryption-key @stored.key",
                 stored.resolve("scheme-1.backup").toString());
+        ok(
+                "restore --data @released --encryption-key @stored.key",
+                stored.resolve("0.3.0.backup").toString());
         AttachmentId id = AttachmentId.parse("RUGvP9spEOSRVpTOc04z6uU0NVgn6-mdyXvmCoEJFX0M6w");
-        for (String data : List.of("killed", "restored")) {
+        for (String data : List.of("killed", "restored", "released")) {
             ok("check --encryption-key @stored.key --data @" + data);
             try (Served served = new Served(data, "stored.key");
                     HeldContent photo = served.database.attachments().find(id).orElseThrow()) {

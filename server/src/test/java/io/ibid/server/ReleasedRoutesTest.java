@@ -15,10 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The routes of a release keep answering. Rows are added with each release, and never changed. */
 class ReleasedRoutesTest {
@@ -39,9 +39,11 @@ class ReleasedRoutesTest {
     }
 
     /** {@code OpenApiTest} calls each route of the table. */
-    @Test
-    void every_route_of_0_2_0_is_in_the_table_with_its_role() throws Exception {
-        List<String> released = Files.readAllLines(Path.of("src/test/resources/io/ibid/server/routes-0.2.0.txt"));
+    @ParameterizedTest
+    @ValueSource(strings = {"0.2.0", "0.3.0"})
+    void every_released_route_is_in_the_table_with_its_role(String release) throws Exception {
+        List<String> released =
+                Files.readAllLines(Path.of("src/test/resources/io/ibid/server/routes-" + release + ".txt"));
         assertThat(released).hasSizeGreaterThan(50);
         assertThat(server.http.routes())
                 .map(route ->

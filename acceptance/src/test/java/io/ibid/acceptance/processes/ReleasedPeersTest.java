@@ -1,7 +1,7 @@
 package io.ibid.acceptance.processes;
 
 import static io.ibid.acceptance.releases.ReleasedBuild.V0_1_0;
-import static io.ibid.acceptance.releases.ReleasedBuild.V0_2_0;
+import static io.ibid.acceptance.releases.ReleasedBuild.V0_3_0;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.acceptance.Launched;
@@ -24,11 +24,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Processes of the releases, which know neither the challenge nor the secret of a login, find and sync with those of this build. In a chain, a
- * released peer dials one peer of this build and is dialled by another, so documents arrive only if both directions work.
+ * Processes of the releases find and sync with those of this build. Before 0.3.0 they know neither the challenge nor the secret of a login. In
+ * a chain, a released peer dials one peer of this build and is dialled by another, so documents arrive only if both directions work.
  */
 @Tag("long")
 final class ReleasedPeersTest {
@@ -183,12 +182,22 @@ final class ReleasedPeersTest {
         assertSync(old, dialler);
     }
 
-    /** Release 0.1.0 has no certificates of logins. */
     @ParameterizedTest
     @EnumSource
-    void with_a_login_either_release_dials_the_other_without_their_server(Link link) throws Exception {
+    void a_release_with_the_challenge_dials_and_is_dialled_under_strict_privacy(Link link) throws Exception {
+        List<String> options = new ArrayList<>(sharedKey());
+        options.add("--parameter=transports_strict_privacy=true");
+
+        assertSync(chain(V0_3_0, link, options));
+    }
+
+    /** Release 0.1.0 has no certificates of logins. */
+    @ParameterizedTest
+    @CsvSource({"V0_2_0, TCP", "V0_2_0, WEBSOCKET", "V0_3_0, TCP", "V0_3_0, WEBSOCKET"})
+    void with_a_login_either_release_dials_the_other_without_their_server(ReleasedBuild release, Link link)
+            throws Exception {
         Node server = server(CURRENT);
-        Node[] chain = chain(V0_2_0, link, loginAt(server));
+        Node[] chain = chain(release, link, loginAt(server));
         assertSync(nodes.toArray(Node[]::new));
         stop(server);
 
@@ -216,11 +225,12 @@ final class ReleasedPeersTest {
     }
 
     /** Release 0.1.0 has no discovery. */
-    @Test
-    void peers_with_a_shared_key_find_each_other_on_loopback() throws Exception {
+    @ParameterizedTest
+    @EnumSource(names = {"V0_2_0", "V0_3_0"})
+    void peers_with_a_shared_key_find_each_other_on_loopback(ReleasedBuild release) throws Exception {
         onlyHost = network.host();
         List<String> key = sharedKey();
-        Node old = peer(V0_2_0.classPath(builds), key, "--lan");
+        Node old = peer(release.classPath(builds), key, "--lan");
         Node recent = peer(CURRENT, key, "--lan");
 
         assertSync(old, recent);
@@ -228,11 +238,11 @@ final class ReleasedPeersTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void logins_that_either_release_has_issued_or_stored_meet_without_their_server(boolean isOnLoopback)
-            throws Exception {
+    @CsvSource({"V0_2_0, false", "V0_2_0, true", "V0_3_0, false"})
+    void logins_that_either_release_has_issued_or_stored_meet_without_their_server(
+            ReleasedBuild release, boolean isOnLoopback) throws Exception {
         onlyHost = isOnLoopback ? network.host() : null;
-        String released = V0_2_0.classPath(builds);
+        String released = release.classPath(builds);
         Node server = server(released);
         List<String> login = loginAt(server);
         Node ofOldServer = peer(CURRENT, login, "--lan");

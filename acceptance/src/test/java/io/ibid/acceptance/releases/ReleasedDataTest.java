@@ -41,8 +41,8 @@ import org.junit.jupiter.params.provider.FieldSource;
 /** Today's commands give a release's own answers from everything that it has stored. {@code record.sh} makes and describes the fixtures. */
 @Tag("slow")
 class ReleasedDataTest {
-    /** 0.1.0 has no backups, exports or clusters. */
-    static final List<String> RELEASES = List.of("0.2.0");
+    /** 0.1.0 has no backups, exports or clusters. Only {@code --long} tries more than the newest release. */
+    static final List<String> RELEASES = Boolean.getBoolean("ibid.long") ? List.of("0.2.0", "0.3.0") : List.of("0.3.0");
 
     /** The stored feed posts to this port. */
     private static final int SINK_PORT = 14038;

@@ -33,7 +33,7 @@ start() {
 stop() { kill $server && wait $server && rm "$work/ready"; }
 
 attach() {
-  head -c "$2" /dev/urandom >"$1.bin"
+  printf "%$2s" "$1" >"$1.bin"
   local token
   token=$(call /api/v5/attachments/upload -F "file=@$1.bin" | tr '"' "'")
   run demo "INSERT INTO COLLECTION photos (photo ATTACHMENT) DOCUMENTS ({'_id': '$1', 'photo': ${token%\}}, 'metadata': {'name': '$1'}}})"

@@ -1,8 +1,11 @@
 package io.ibid.peer.corpus;
 
 import io.ibid.core.query.plan.StatementOptions;
+import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
@@ -22,17 +25,18 @@ import java.util.function.BooleanSupplier;
  * release, run this with that release's jars for {@code ENDING} {@code closed} and {@code killed}:
  *
  * <pre>
- * java -cp "$(./ibid classpath)" FolderFixture.java DIR ENDING
+ * java -cp "$(./ibid classpath)" FolderFixture.java DIR ENDING [encrypted]
  * cd DIR; zip -r RELEASE-ENDING.zip . -x '*LOG*'
  * </pre>
  *
- * <p>With {@code classpath --lite} the folders have sorted files. {@code sorted-files-killed} had memtables of 8 KiB, so that it holds tables
- * beside its journal.
+ * <p>With {@code classpath --lite}, or if they are encrypted, the folders have sorted files. Their memtables have 8 KiB, so that they hold
+ * tables beside the journal.
  */
 final class FolderFixture {
     static final String DATABASE = "kept";
     static final String DEVICE = "kept";
     static final String SERVER = "server";
+    static final EncryptionKey KEY = new EncryptionKey(new byte[EncryptionKey.BYTES]);
     static final String THINGS = "COLLECTION things (n COUNTER, m PN_COUNTER, map MAP)";
     static final String ALL_THINGS = "SELECT * FROM " + THINGS + " ORDER BY _id";
     static final String ALL_RECEIVED = "SELECT * FROM received ORDER BY _id";
@@ -56,14 +60,23 @@ final class FolderFixture {
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
         Path folder = Path.of(arguments[0]);
-        try (OpenDatabase server = OpenDatabase.open(DatabaseOptions.server(folder.resolve(SERVER), DATABASE));
-                OpenDatabase device = OpenDatabase.open(DatabaseOptions.peer(folder.resolve(DEVICE), DATABASE))) {
+        Tuning.production().with(DiskThreshold.MEMTABLE_BYTES, 8 << 10).install();
+        boolean isKilled = arguments[1].equals("killed");
+        EncryptionKey key = List.of(arguments).contains("encrypted") ? KEY : null;
+        try (OpenDatabase server = OpenDatabase.open(
+                        DatabaseOptions.server(folder.resolve(SERVER), DATABASE).encryptedWith(key));
+                OpenDatabase device = OpenDatabase.open(
+                        DatabaseOptions.peer(folder.resolve(DEVICE), DATABASE).encryptedWith(key))) {
             writeEveryKindOfField(device);
+            // Encrypted photos do not compress, so only one encrypted fixture has a photo that is large enough for a
+            // file.
+            takePhoto(device, "in a row", key == null ? 4_000 : 400);
+            takePhoto(device, "in a file", key == null || isKilled ? 11_000 : 500);
             sync(device, server);
             writeWhileApart(device, server);
             Files.writeString(folder.resolve(DEVICE + ".txt"), answers(device, QUERIES));
             Files.writeString(folder.resolve(SERVER + ".txt"), answers(server, QUERIES));
-            if (arguments[1].equals("killed")) {
+            if (isKilled) {
                 String pid = String.valueOf(ProcessHandle.current().pid());
                 new ProcessBuilder("kill", "-KILL", pid).start().waitFor();
             }
@@ -80,8 +93,6 @@ final class FolderFixture {
         execute(device, "UPDATE things UNSET a WHERE _id = 'unset'");
         execute(device, "UPDATE " + THINGS + " APPLY n INCREMENT BY 41, m PN_INCREMENT BY 2 WHERE _id = 'counted'");
         execute(device, "DELETE FROM things WHERE _id = 'deleted'");
-        takePhoto(device, "in a row", 4_000);
-        takePhoto(device, "in a file", 12_000);
     }
 
     /** Leaves resume tokens on both sides, a parked subscription, and a tombstone that came by sync. */

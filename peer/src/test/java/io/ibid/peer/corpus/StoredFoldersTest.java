@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.peer.runtime.folder.Conversion;
@@ -33,9 +34,11 @@ import java.util.List;
 import java.util.Objects;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.FieldSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -46,26 +49,42 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 class StoredFoldersTest {
+    static final List<String> FIXTURES = List.of(
+            "0.1.0-closed",
+            "0.1.0-killed",
+            "wal-killed",
+            "0.2.0-closed",
+            "0.2.0-killed",
+            "sorted-files-killed",
+            "0.3.0-closed",
+            "0.3.0-killed",
+            "0.3.0-sorted-files-closed",
+            "0.3.0-sorted-files-killed",
+            "0.3.0-encrypted-closed",
+            "0.3.0-encrypted-killed");
+
     @TempDir
     private Path folder;
 
+    private @Nullable EncryptionKey key;
+
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "0.1.0-closed",
-                "0.1.0-killed",
-                "wal-killed",
-                "0.2.0-closed",
-                "0.2.0-killed",
-                "sorted-files-killed"
-            })
+    @FieldSource("FIXTURES")
     void a_device_and_its_server_open_whole_and_sync_what_they_wrote_while_apart(String name) throws IOException {
         unzip(name);
         assertWholeAndSyncing();
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0-killed", "wal-killed", "0.2.0-killed", "sorted-files-killed"})
+    @ValueSource(
+            strings = {
+                "0.1.0-killed",
+                "wal-killed",
+                "0.2.0-killed",
+                "sorted-files-killed",
+                "0.3.0-killed",
+                "0.3.0-sorted-files-killed"
+            })
     void the_same_holds_after_a_conversion(String name) throws IOException {
         unzip(name);
         for (Path each : List.of(folder.resolve(DEVICE), folder.resolve(SERVER))) {
@@ -76,8 +95,7 @@ class StoredFoldersTest {
     }
 
     private void assertWholeAndSyncing() throws IOException {
-        DatabaseOptions serverOptions = DatabaseOptions.server(folder.resolve(SERVER), DATABASE);
-        try (OpenDatabase server = OpenDatabase.open(serverOptions);
+        try (OpenDatabase server = OpenDatabase.open(serverOptions());
                 OpenDatabase device = OpenDatabase.open(deviceOptions())) {
             assertAnswers(device, Files.readString(folder.resolve(DEVICE + ".txt")));
             assertAnswers(server, Files.readString(folder.resolve(SERVER + ".txt")));
@@ -100,24 +118,15 @@ class StoredFoldersTest {
                     .containsExactly("{\"_id\":\"r1\"}", "{\"_id\":\"r2\"}", "{\"_id\":\"r4\"}");
         }
         assertThat(Inspection.run(deviceOptions())).isEmpty();
-        assertThat(Inspection.run(serverOptions)).isEmpty();
+        assertThat(Inspection.run(serverOptions())).isEmpty();
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "0.1.0-closed",
-                "0.1.0-killed",
-                "wal-killed",
-                "0.2.0-closed",
-                "0.2.0-killed",
-                "sorted-files-killed"
-            })
+    @FieldSource("FIXTURES")
     void the_folders_of_a_release_pass_the_check_as_they_are(String name) throws IOException {
         unzip(name);
         assertThat(Inspection.run(deviceOptions())).isEmpty();
-        assertThat(Inspection.run(DatabaseOptions.server(folder.resolve(SERVER), DATABASE)))
-                .isEmpty();
+        assertThat(Inspection.run(serverOptions())).isEmpty();
     }
 
     @ParameterizedTest
@@ -144,7 +153,11 @@ class StoredFoldersTest {
     }
 
     private DatabaseOptions deviceOptions() {
-        return DatabaseOptions.peer(folder.resolve(DEVICE), DATABASE);
+        return DatabaseOptions.peer(folder.resolve(DEVICE), DATABASE).encryptedWith(key);
+    }
+
+    private DatabaseOptions serverOptions() {
+        return DatabaseOptions.server(folder.resolve(SERVER), DATABASE).encryptedWith(key);
     }
 
     private static boolean agree(OpenDatabase one, OpenDatabase other, String query) {
@@ -173,6 +186,7 @@ class StoredFoldersTest {
     }
 
     private void unzip(String name) throws IOException {
+        key = name.contains("encrypted") ? FolderFixture.KEY : null;
         try (ZipInputStream zip = new ZipInputStream(resource(name + ".zip"))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = folder.resolve(entry.getName()).normalize();

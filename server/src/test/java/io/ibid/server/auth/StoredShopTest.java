@@ -27,15 +27,27 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * A till that release 0.2.0 has left with unfinished work, which later versions must finish. {@link ShopFixture} has made the folders. An
+ * A till that a release has left with unfinished work, which later versions must finish. {@link ShopFixture} has made the folders. An
  * unpacked folder is a copy, so the store treats it as restored from a backup.
  */
 @Tag("slow")
+@ParameterizedClass
+@CsvSource({"0.2.0, 160", "0.3.0, 64"})
 final class StoredShopTest {
     private static final String REFUSED = "SELECT document_id FROM system:sync_degradations ORDER BY document_id";
     private static final String RETAINED = "SELECT _id, documents FROM system:unsynced_evictions";
+
+    @Parameter(0)
+    private String release;
+
+    /** How far the backfill had come. */
+    @Parameter(1)
+    private int products;
 
     @TempDir
     private Path folder;
@@ -43,7 +55,7 @@ final class StoredShopTest {
     @BeforeEach
     void unzip() throws IOException {
         try (ZipInputStream zip = new ZipInputStream(
-                Objects.requireNonNull(StoredShopTest.class.getResourceAsStream("folders/0.2.0.zip")))) {
+                Objects.requireNonNull(StoredShopTest.class.getResourceAsStream("folders/" + release + ".zip")))) {
             for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
                 Path file = folder.resolve(entry.getName()).normalize();
                 assertThat(file.startsWith(folder)).isTrue();
@@ -63,7 +75,7 @@ final class StoredShopTest {
             assertThat(rows(till, REFUSED)).containsExactly("{\"document_id\":\"pie\"}", "{\"document_id\":\"tea\"}");
             assertThat(rows(till, RETAINED)).containsExactly("{\"_id\":\"orders\",\"documents\":1}");
             assertThat(rows(till, "SELECT _id FROM orders")).containsExactly("{\"_id\":\"visible\"}");
-            assertThat(rows(till, "SELECT _id FROM products")).hasSize(160);
+            assertThat(rows(till, "SELECT _id FROM products")).hasSize(products);
         }
     }
 

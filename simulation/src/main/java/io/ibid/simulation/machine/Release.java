@@ -14,12 +14,21 @@ public enum Release {
             | Message.Hello.LOGINS
             | Message.Hello.ROUTING
             | Message.Hello.RANKED_LINKS),
+    V0_3_0(V0_2_0.known
+            | Message.Hello.RECEIPTS
+            | Message.Hello.RESUMES
+            | Message.Hello.SIGNED_VERSIONS
+            | Message.Hello.RENEWALS),
     CURRENT(-1L);
 
     private final long known;
 
     Release(long known) {
         this.known = known;
+    }
+
+    public boolean isAtLeast(Release other) {
+        return compareTo(other) >= 0;
     }
 
     /** Masks HELLO in both directions, so that neither end of a session uses what this release lacks. */

@@ -236,7 +236,8 @@ public final class ShopOracle {
     private void requireSyncedAtServer(SimulatedPeer peer, SimulatedPeer.Process process) {
         int device = peer.number();
         long synced = ClusterOracle.acknowledged(process, peers.get(SERVER));
-        boolean coversContents = peer.release == Release.CURRENT && peers.get(SERVER).release == Release.CURRENT;
+        boolean coversContents = peer.release.isAtLeast(Release.V0_3_0)
+                && peers.get(SERVER).release.isAtLeast(Release.V0_3_0);
         for (Write write : writes) {
             if (write.device() == device
                     && write.commit <= synced

@@ -211,7 +211,7 @@ public record RunPlan(
         return schedule == null
                 && ablation == Ablation.NONE
                 && !population.servers().get(peer)
-                && release(peer) == Release.CURRENT
+                && release(peer).isAtLeast(Release.V0_3_0)
                 && new SplittableRandom(seed * 61 + 5).nextInt(5) == 0
                 && new SplittableRandom(seed * 1_013 + peer).nextBoolean();
     }
@@ -232,6 +232,7 @@ public record RunPlan(
         return switch (new SplittableRandom(seed * 1_009 + peer).nextInt(4)) {
             case 0 -> isShop() ? Release.V0_2_0 : Release.V0_1_0; // which has no logins
             case 1 -> Release.V0_2_0;
+            case 2 -> Release.V0_3_0;
             default -> Release.CURRENT;
         };
     }

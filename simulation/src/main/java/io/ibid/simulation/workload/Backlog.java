@@ -92,7 +92,8 @@ public final class Backlog {
     }
 
     private void onArrival(Connection end, int channel, int bytes) {
-        if (cluster.peer(end.from()).release != Release.CURRENT || cluster.peer(end.to()).release != Release.CURRENT) {
+        if (!cluster.peer(end.from()).release.isAtLeast(Release.V0_3_0)
+                || !cluster.peer(end.to()).release.isAtLeast(Release.V0_3_0)) {
             return;
         }
         String pair =
