@@ -233,7 +233,11 @@ final class Lab {
     }
 
     private static Value value(Object value) {
-        return value instanceof String text ? Value.of(text) : Value.of(((Integer) value).longValue());
+        return switch (value) {
+            case Value given -> given;
+            case String text -> Value.of(text);
+            default -> Value.of(((Integer) value).longValue());
+        };
     }
 
     /** The field as JSON-like text; "nothing" when the document or the field is not there. */
@@ -284,6 +288,16 @@ final class Lab {
 
     List<String> labels() {
         return sent.stream().flatMap(frame -> frame.labels().stream()).toList();
+    }
+
+    /** The code and the text of each ERROR. */
+    List<String> errors() {
+        return sent.stream()
+                .flatMap(frame -> frame.messages().stream())
+                .filter(Message.Fault.class::isInstance)
+                .map(Message.Fault.class::cast)
+                .map(fault -> fault.code() + " " + fault.text())
+                .toList();
     }
 
     /** Why resume tokens were refused. */

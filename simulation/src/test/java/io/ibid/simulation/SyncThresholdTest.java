@@ -203,7 +203,7 @@ class SyncThresholdTest extends SessionFixture {
         subscribeOverASlowLink();
 
         assertThat(Lab.knows(device, "cars", "c")).isTrue();
-        assertThat(errors()).isEmpty();
+        assertThat(lab.errors()).isEmpty();
     }
 
     private void lateResume() {
@@ -213,16 +213,7 @@ class SyncThresholdTest extends SessionFixture {
         lab.start(server, List.of());
         lab.start(device, List.of(server), CARS);
         lab.run(5_000);
-        assertThat(errors()).anyMatch(error -> error.startsWith("BUSY no RESUME"));
-    }
-
-    private List<String> errors() {
-        return lab.sent.stream()
-                .flatMap(frame -> frame.messages().stream())
-                .filter(Message.Fault.class::isInstance)
-                .map(Message.Fault.class::cast)
-                .map(fault -> fault.code() + " " + fault.text())
-                .toList();
+        assertThat(lab.errors()).anyMatch(error -> error.startsWith("BUSY no RESUME"));
     }
 
     /** A device with one car meets a server with many for the first time. */
@@ -241,7 +232,7 @@ class SyncThresholdTest extends SessionFixture {
     private void rangeThatTheReceiverLacks() {
         compareWithServer(600);
         assertThat(IntStream.range(0, 600)).allMatch(i -> Lab.knows(device, "cars", "id-" + (100_000 + i)));
-        assertThat(errors()).isEmpty();
+        assertThat(lab.errors()).isEmpty();
     }
 
     private void moreRemotePeersThanAreRemembered() {
@@ -287,7 +278,7 @@ class SyncThresholdTest extends SessionFixture {
             lab.start(peer, List.of(server), tooMany);
         }
         lab.run(5_000);
-        assertThat(errors()).contains("LIMIT SUBS with more than 3 queries");
+        assertThat(lab.errors()).contains("LIMIT SUBS with more than 3 queries");
         greedy.forEach(peer -> peer.die(false));
         lab.run(20_000);
         lab.start(greedy.getLast(), List.of(server), tooMany);
@@ -321,7 +312,7 @@ class SyncThresholdTest extends SessionFixture {
 
         assertThat(IntStream.range(0, 40))
                 .allMatch(i -> Lab.field(device, "cars", "c" + i, "seats").equals("4"));
-        assertThat(errors()).isEmpty();
+        assertThat(lab.errors()).isEmpty();
     }
 
     /** A peer that waits for the device's progressive initial sync is served once the server has been away for a minute. */

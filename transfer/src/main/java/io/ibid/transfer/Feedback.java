@@ -1,5 +1,6 @@
 package io.ibid.transfer;
 
+import io.ibid.core.value.ParseBudget;
 import io.ibid.transfer.client.Cancellation;
 import io.ibid.transfer.message.Progress;
 
@@ -12,4 +13,9 @@ public interface Feedback {
 
     /** Ends the work. */
     Cancellation cancellation();
+
+    /** Pays for the record that an import is reading. Only a server shares its memory among imports. */
+    default ParseBudget newParseBudget() {
+        return ParseBudget.unlimited();
+    }
 }

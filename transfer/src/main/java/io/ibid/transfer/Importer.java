@@ -88,6 +88,7 @@ public final class Importer {
     }
 
     private EntrySource validate(InputFile file, Validation validation) {
+        file.chargeRecordsTo(feedback.newParseBudget());
         try {
             EntrySource source;
             try (Progress progress = watch(file, "analysing", () -> 0)) {

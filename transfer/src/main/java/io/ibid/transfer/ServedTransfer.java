@@ -1,6 +1,7 @@
 package io.ibid.transfer;
 
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
 import io.ibid.server.api.ServedDatabase;
@@ -27,6 +28,11 @@ public final class ServedTransfer implements DatabaseClient, Feedback {
     }
 
     /** The server cancels the statement itself, together with {@link #cancellation}. */
+    @Override
+    public ParseBudget newParseBudget() {
+        return transfer.newParseBudget();
+    }
+
     @Override
     public Answer execute(String statement, Value.Struct arguments, Cancellation unused) {
         return new ServedAnswer(transfer.execute(statement, arguments));

@@ -26,6 +26,16 @@ public final class MemoryAccount {
         return true;
     }
 
+    /** Reserves bytes unless all databases together would then keep more than the limit for this use, whatever they keep for others. */
+    public boolean tryReserveUpTo(long bytes, long limitBytes) {
+        reserve(bytes);
+        if (budget.usedBytes(use) > limitBytes) {
+            release(bytes);
+            return false;
+        }
+        return true;
+    }
+
     /** Reserves bytes even beyond the budget: for what must be kept in any case, or is bounded by a setting. Other work then gets less. */
     public void reserve(long bytes) {
         long before;

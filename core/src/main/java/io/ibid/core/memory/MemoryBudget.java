@@ -64,10 +64,14 @@ public final class MemoryBudget {
         return use.shareOf(heapBytes);
     }
 
-    /** What is left for a use; negative when its share or the whole budget is overdrawn. */
     @SuppressWarnings("EnumOrdinal") // an index into an array that is never stored
+    long usedBytes(MemoryUse use) {
+        return usedBytes.get(use.ordinal());
+    }
+
+    /** What is left for a use; negative when its share or the whole budget is overdrawn. */
     long freeBytes(MemoryUse use) {
-        return Math.min(shareBytes(use) - usedBytes.get(use.ordinal()), heapBytes / 8 * 5 - totalBytes.get());
+        return Math.min(shareBytes(use) - usedBytes(use), heapBytes / 8 * 5 - totalBytes.get());
     }
 
     @SuppressWarnings("EnumOrdinal") // an index into an array that is never stored

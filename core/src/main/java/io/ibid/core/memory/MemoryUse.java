@@ -26,6 +26,12 @@ public enum MemoryUse {
     /** Changes from remote peers that are not committed yet, which spill, and changes that are compared with what a remote peer has staged. */
     SYNC_STAGING(1, 16),
 
+    /** The values of the sync messages that are being handled. Ends the session. */
+    SYNC_MESSAGES(1, 4),
+
+    /** The subscriptions of remote peers, with their arguments. Ends the session. */
+    REMOTE_SUBSCRIPTIONS(1, 8),
+
     /** Uncommitted writes, their undo copies, and the batches of commits and of recovery. Spills. */
     WRITES(1, 8);
 

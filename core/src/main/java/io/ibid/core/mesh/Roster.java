@@ -8,6 +8,8 @@ import io.ibid.core.mesh.PresenceGraph.Member;
 import io.ibid.core.threshold.AirtimeThreshold;
 import io.ibid.core.threshold.ChannelThreshold;
 import io.ibid.core.threshold.Threshold;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.ParseBudget;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -77,11 +79,17 @@ final class Roster {
             return goneSinceMs == REACHABLE;
         }
 
-        /** Texts are held twice: encoded and decoded. */
+        /** Texts are held twice: encoded and decoded. Readers of the graph parse all metadata, which may take four times the roster's limit. */
         private long size() {
             return RECORD_OVERHEAD_BYTES
-                    + 2L * signed.bytes().length
+                    + Math.max(2L * signed.bytes().length, parsedMetadataBytes() / 4)
                     + (long) record().connections().size() * CONNECTION_OVERHEAD_BYTES;
+        }
+
+        private long parsedMetadataBytes() {
+            ParseBudget measured = ParseBudget.unlimited();
+            Json.parse(record().description().metadata(), measured);
+            return measured.usedBytes();
         }
     }
 

@@ -5,6 +5,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 
 /**
@@ -13,6 +14,9 @@ import io.ibid.core.value.Value;
  * takes no more memory than the frame has bytes. Stateless.
  */
 final class RemoteCodec {
+    /** The memory of a request's arguments. A megabyte of ids takes a third of this. */
+    private static final int PARSED_REQUEST_BYTES_MAX = 32 << 20;
+
 
     private static final int ASK = 1;
     private static final int CANCEL = 2;
@@ -62,7 +66,8 @@ final class RemoteCodec {
     private static RemoteRequest request(ByteReader in) {
         boolean strict = (in.u8() & STRICT) != 0;
         String statement = in.text();
-        if (!(Cbor.decode(in.blob()) instanceof Value.Struct arguments)) {
+        ParseBudget budget = ParseBudget.upTo("a remote query", PARSED_REQUEST_BYTES_MAX);
+        if (!(Cbor.decode(in.blob(), budget) instanceof Value.Struct arguments)) {
             throw new MalformedException("the arguments are not an object");
         }
         return new RemoteRequest(statement, strict, arguments);

@@ -4,6 +4,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import org.jspecify.annotations.Nullable;
 
@@ -11,16 +12,23 @@ import org.jspecify.annotations.Nullable;
 public final class ResponseRows {
     private final ByteReader rows;
     private final Value.Struct summary;
+    private final ParseBudget budget;
+    private final long summaryBytes;
 
-    /** @throws MalformedException when the bytes are not a body; each row is checked when it is read */
-    public ResponseRows(byte[] body) {
+    /**
+     * @param budget pays for the summary and for one row at a time
+     * @throws MalformedException when the bytes are not a body; each row is checked when it is read
+     */
+    public ResponseRows(byte[] body, ParseBudget budget) {
         ByteReader in = new ByteReader(body);
         this.rows = new ByteReader(in.blob());
-        if (!(Cbor.read(in) instanceof Value.Struct about)) {
+        if (!(Cbor.read(in, budget) instanceof Value.Struct about)) {
             throw new MalformedException("a response without its summary");
         }
         in.expectEnd();
         this.summary = about;
+        this.budget = budget;
+        this.summaryBytes = budget.usedBytes();
     }
 
     /** {@code warnings}, at most ten, and {@code totalWarningsCount}. */
@@ -33,7 +41,8 @@ public final class ResponseRows {
         if (rows.remaining() == 0) {
             return null;
         }
-        if (Cbor.read(rows) instanceof Value.Struct row) {
+        budget.refund(budget.usedBytes() - summaryBytes);
+        if (Cbor.read(rows, budget) instanceof Value.Struct row) {
             return row;
         }
         throw new MalformedException("a row is not an object");

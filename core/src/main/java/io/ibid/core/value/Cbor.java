@@ -35,15 +35,25 @@ public final class Cbor {
      * @throws MalformedException when the bytes are not the whole canonical encoding of exactly one value
      */
     public static Value decode(byte[] bytes) {
+        return decode(bytes, ParseBudget.unlimited());
+    }
+
+    /** As {@link #decode(byte[])}, for untrusted bytes. */
+    public static Value decode(byte[] bytes, ParseBudget budget) {
         ByteReader in = new ByteReader(bytes);
-        Value value = read(in);
+        Value value = read(in, budget);
         in.expectEnd();
         return value;
     }
 
     /** Reads one canonical value and stops behind it. */
     public static Value read(ByteReader in) {
-        return new CborReader(in, true).value(0);
+        return read(in, ParseBudget.unlimited());
+    }
+
+    /** As {@link #read(ByteReader)}, for untrusted bytes. */
+    public static Value read(ByteReader in, ParseBudget budget) {
+        return new CborReader(in, budget).value(0);
     }
 
     /**
@@ -52,8 +62,13 @@ public final class Cbor {
      * text and other simple values are refused.
      */
     public static Value decodeAny(byte[] bytes) {
+        return decodeAny(bytes, ParseBudget.unlimited());
+    }
+
+    /** As {@link #decodeAny(byte[])}, for untrusted bytes. */
+    public static Value decodeAny(byte[] bytes, ParseBudget budget) {
         ByteReader in = new ByteReader(bytes);
-        Value value = new CborReader(in, false).value(0);
+        Value value = new CborReader(in, false, budget).value(0);
         in.expectEnd();
         return value;
     }

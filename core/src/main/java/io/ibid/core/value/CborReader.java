@@ -15,15 +15,17 @@ public final class CborReader {
 
     private final ByteReader in;
     private final boolean canonical;
+    private final ParseBudget budget;
 
-    CborReader(ByteReader in, boolean canonical) {
+    CborReader(ByteReader in, boolean canonical, ParseBudget budget) {
+        this.budget = budget;
         this.in = in;
         this.canonical = canonical;
     }
 
     /** Accepts only the deterministic form. */
-    public CborReader(ByteReader in) {
-        this(in, true);
+    public CborReader(ByteReader in, ParseBudget budget) {
+        this(in, true, budget);
     }
 
     /** Copies the next value, with the checks of {@link Cbor#read}, and returns its {@link Nesting#depth}. */
@@ -40,9 +42,7 @@ public final class CborReader {
         return switch (initial >> 5) {
             case CborWriter.UNSIGNED -> integer(argument(info), false);
             case CborWriter.NEGATIVE -> integer(argument(info), true);
-            case CborWriter.BYTES ->
-                new Value.Binary(
-                        info == INDEFINITE ? chunks(CborWriter.BYTES).toByteArray() : in.bytes(length(info, 1)));
+            case CborWriter.BYTES -> binary(info);
             case CborWriter.TEXT -> new Value.Text(text(info));
             case CborWriter.ARRAY -> array(info, Nesting.enter(depth));
             case CborWriter.MAP -> struct(info, Nesting.enter(depth));
@@ -100,7 +100,19 @@ public final class CborReader {
         return initial >= 0 && initial >> 5 <= CborWriter.NEGATIVE && (initial & 0x1f) <= 26;
     }
 
+    private Value binary(int info) {
+        byte[] bytes = info == INDEFINITE ? chunks(CborWriter.BYTES).toByteArray() : in.bytes(length(info, 1));
+        budget.charge((long) ParseBudget.BINARY_BYTES + bytes.length);
+        return new Value.Binary(bytes);
+    }
+
+    private Value number(double value) {
+        budget.charge(ParseBudget.NUMBER_BYTES);
+        return Value.of(value);
+    }
+
     private Value integer(long argument, boolean negative) {
+        budget.charge(ParseBudget.NUMBER_BYTES);
         if (argument >= 0) {
             return Value.of(negative ? ~argument : argument);
         }
@@ -140,7 +152,7 @@ public final class CborReader {
         if (canonical && Float.isNaN(value) && bits != 0x7e00) {
             throw malformed("Non-canonical NaN");
         }
-        return Value.of((double) value);
+        return number(value);
     }
 
     private Value single(int bits) {
@@ -148,13 +160,13 @@ public final class CborReader {
         if (canonical && (Float.isNaN(value) || Float.float16ToFloat(Float.floatToFloat16(value)) == value)) {
             throw malformed("Non-minimal float encoding");
         }
-        return Value.of((double) value);
+        return number(value);
     }
 
     private Value twice(long bits) {
         double value = Double.longBitsToDouble(bits);
         requireMinimal(value);
-        return Value.of(value);
+        return number(value);
     }
 
     private void requireMinimal(double value) {
@@ -205,9 +217,12 @@ public final class CborReader {
 
     private String text(int info) {
         if (info != INDEFINITE) {
-            return in.rawText(length(info, 1));
+            int length = length(info, 1);
+            budget.charge((long) ParseBudget.TEXT_BYTES + length);
+            return in.rawText(length);
         }
         ByteWriter whole = chunks(CborWriter.TEXT);
+        budget.charge((long) ParseBudget.TEXT_BYTES + whole.size());
         return Utf8.decode(whole.buffer(), 0, whole.size());
     }
 
@@ -216,7 +231,7 @@ public final class CborReader {
             return text(info);
         }
         int length = length(info, 1);
-        String name = Names.of(in.buffer(), in.position(), length);
+        String name = Names.ofField(in.buffer(), in.position(), length, budget);
         in.skip(length);
         return name;
     }
@@ -240,8 +255,10 @@ public final class CborReader {
     }
 
     private Value array(int info, int depth) {
+        budget.charge(ParseBudget.ARRAY_BYTES);
         if (info != INDEFINITE) {
             int count = length(info, 1);
+            budget.charge((long) ParseBudget.ELEMENT_BYTES * count);
             List<Value> elements = new ArrayList<>(Math.min(count, ROOM_MAX));
             for (int i = 0; i < count; i++) {
                 elements.add(value(depth));
@@ -251,6 +268,7 @@ public final class CborReader {
         indefinite();
         List<Value> elements = new ArrayList<>();
         while (in.peek() != CborWriter.BREAK) {
+            budget.charge(ParseBudget.ELEMENT_BYTES);
             elements.add(value(depth));
         }
         in.skip(1);
@@ -263,6 +281,7 @@ public final class CborReader {
             indefinite();
         }
         int count = endless ? 0 : length(info, 2);
+        budget.charge(ParseBudget.STRUCT_BYTES);
         Value.Struct.Builder fields = Value.Struct.builder(Math.min(count, ROOM_MAX));
         int before = 0;
         int beforeEnd = 0;

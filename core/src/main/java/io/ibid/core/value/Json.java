@@ -19,7 +19,17 @@ public final class Json {
      * @throws MalformedException when the text is not JSON; the message gives line and column, both from 1, the column in characters
      */
     public static Value parse(String text) {
-        return JsonReader.of(text).whole();
+        return parse(text, ParseBudget.unlimited());
+    }
+
+    /** As {@link #parse(String)}, for an untrusted text. */
+    public static Value parse(String text, ParseBudget budget) {
+        return JsonReader.of(text, budget).whole();
+    }
+
+    /** As {@link #parse(byte[])}, for untrusted bytes. */
+    public static Value parse(byte[] utf8, ParseBudget budget) {
+        return new JsonReader(utf8, 0, utf8.length, budget).whole();
     }
 
     /** The value of a JSON text in UTF-8, without a byte order mark. */
@@ -29,7 +39,7 @@ public final class Json {
 
     /** The value of a JSON text that is a range of the array. */
     public static Value parse(byte[] utf8, int offset, int length) {
-        return new JsonReader(utf8, offset, offset + length).whole();
+        return new JsonReader(utf8, offset, offset + length, ParseBudget.unlimited()).whole();
     }
 
     /** The shortest JSON text of a value: no spaces, names in their order. MISSING has none. */

@@ -11,18 +11,20 @@ final class JsonReader {
     private final byte[] text;
     private final int start;
     private final int end;
+    private final ParseBudget budget;
     private int at;
 
-    JsonReader(byte[] text, int start, int end) {
+    JsonReader(byte[] text, int start, int end, ParseBudget budget) {
+        this.budget = budget;
         this.text = text;
         this.start = start;
         this.end = end;
         this.at = start;
     }
 
-    static JsonReader of(String text) {
+    static JsonReader of(String text, ParseBudget budget) {
         byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
-        JsonReader reader = new JsonReader(bytes, 0, bytes.length);
+        JsonReader reader = new JsonReader(bytes, 0, bytes.length, budget);
         // The JDK turns a lone surrogate into a question mark, silently.
         int lone = Utf8.contains(bytes, '?') ? Utf8.loneSurrogate(text) : -1;
         if (lone >= 0) {
@@ -68,6 +70,7 @@ final class JsonReader {
             case 'f' -> word("false", Value.FALSE);
             case 'n' -> word("null", Value.NULL);
             case '-', '0', '1', '2', '3', '4', '5', '6', '7', '8', '9' -> {
+                budget.charge(ParseBudget.NUMBER_BYTES);
                 JsonNumber number = new JsonNumber(text, at, end);
                 Value value = number.value();
                 if (value == null) {
@@ -104,8 +107,10 @@ final class JsonReader {
             at++;
             return Value.Array.EMPTY;
         }
+        budget.charge(ParseBudget.ARRAY_BYTES);
         List<Value> elements = new ArrayList<>();
         while (true) {
+            budget.charge(ParseBudget.ELEMENT_BYTES);
             elements.add(value(next(), inner));
             int separator = next();
             if (separator != ',' && separator != ']') {
@@ -125,6 +130,7 @@ final class JsonReader {
             at++;
             return Value.Struct.EMPTY;
         }
+        budget.charge(ParseBudget.STRUCT_BYTES);
         Value.Struct.Builder fields = Value.Struct.builder();
         while (true) {
             if (next() != '"') {
@@ -155,8 +161,9 @@ final class JsonReader {
             if (b == '"') {
                 at = i + 1;
                 if (name) {
-                    return Names.of(text, first, i - first);
+                    return Names.ofField(text, first, i - first, budget);
                 }
+                budget.charge((long) ParseBudget.TEXT_BYTES + i - first);
                 return new String(text, first, i - first, ascii ? StandardCharsets.ISO_8859_1 : StandardCharsets.UTF_8);
             }
             if (b == '\\') {
@@ -192,6 +199,7 @@ final class JsonReader {
             byte b = text[i];
             if (b == '"') {
                 at = i + 1;
+                budget.charge((long) ParseBudget.TEXT_BYTES + out.size());
                 return new String(out.buffer(), 0, out.size(), StandardCharsets.UTF_8);
             }
             if (b == '\\') {

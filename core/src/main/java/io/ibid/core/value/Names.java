@@ -1,6 +1,7 @@
 package io.ibid.core.value;
 
 import io.ibid.core.platform.ArrayViews;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Field names recur in every document, so the decoders share those they met recently: it saves making them, and a thousand decoded
@@ -8,7 +9,7 @@ import io.ibid.core.platform.ArrayViews;
  * replaces a loop.
  *
  * <p>A fixed table without locks: threads may overwrite each other's entries, and as entries are immutable the worst outcome is
- * that one is made again. Nothing but speed depends on what the table holds.
+ * that one is made again. Only speed and memory depend on what the table holds.
  */
 final class Names {
 
@@ -38,8 +39,22 @@ final class Names {
                 : entry(bytes, offset, length, prefix(bytes, offset, length)).name;
     }
 
+    /** As {@link #of}. The budget pays for the name's field, and for the name unless it is shared. */
+    static String ofField(byte[] bytes, int offset, int length, ParseBudget budget) {
+        budget.charge(ParseBudget.FIELD_BYTES);
+        if (length > LENGTH_MAX) {
+            budget.charge((long) ParseBudget.NAME_BYTES + length);
+            return Utf8.decode(bytes, offset, length);
+        }
+        return entry(bytes, offset, length, prefix(bytes, offset, length), budget).name;
+    }
+
     /** The entry of a range that lies within the array, whose {@link #prefix} the caller has at hand. */
     static Entry entry(byte[] bytes, int offset, int length, long prefix) {
+        return entry(bytes, offset, length, prefix, null);
+    }
+
+    private static Entry entry(byte[] bytes, int offset, int length, long prefix, @Nullable ParseBudget budget) {
         if (length > LENGTH_MAX) {
             return Entry.of(Utf8.decode(bytes, offset, length), length, prefix, 0, 0);
         }
@@ -54,6 +69,9 @@ final class Names {
                 && recent.middle == middle
                 && recent.length == length) {
             return recent;
+        }
+        if (budget != null) {
+            budget.charge((long) ParseBudget.NAME_BYTES + length);
         }
         Entry entry = Entry.of(Utf8.decode(bytes, offset, length), length, prefix, middle, last);
         RECENT[slot] = entry;

@@ -175,7 +175,7 @@ public final class Shape {
 
     /** Writes the map of this shape whose leaves follow each other in the input, each as deterministic CBOR that was validated. */
     public void toBinary(ByteReader cbor, BinaryWriter out) {
-        toBinary(root, new CborReader(cbor), out);
+        toBinary(root, new CborReader(cbor, ParseBudget.unlimited()), out);
     }
 
     private static void toBinary(Fields fields, CborReader cbor, BinaryWriter out) {

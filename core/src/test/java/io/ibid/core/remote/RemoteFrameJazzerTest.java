@@ -3,6 +3,7 @@ package io.ibid.core.remote;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import io.ibid.testkit.FuzzTarget;
 import java.util.List;
@@ -29,7 +30,7 @@ class RemoteFrameJazzerTest implements FuzzTarget {
     public boolean accepts(byte[] input) {
         try {
             if (RemoteCodec.message(input) instanceof RemoteMessage.Part(var id, boolean isLast, byte[] body)) {
-                ResponseRows rows = new ResponseRows(body);
+                ResponseRows rows = new ResponseRows(body, ParseBudget.unlimited());
                 for (int count = 1; rows.next() != null; count++) {
                     assertThat(count).isLessThanOrEqualTo(body.length);
                 }

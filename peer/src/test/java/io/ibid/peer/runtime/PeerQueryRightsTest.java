@@ -7,6 +7,7 @@ import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.remote.RemoteResponse;
 import io.ibid.core.remote.ResponseRows;
 import io.ibid.core.value.Json;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.remote.PeerResponse;
@@ -84,7 +85,7 @@ final class PeerQueryRightsTest {
             case RemoteResponse.Failed(String code, String description) -> code + ": " + description;
             case RemoteResponse.Rows(byte[] body) -> {
                 List<Value> rows = new ArrayList<>();
-                ResponseRows reader = new ResponseRows(body);
+                ResponseRows reader = new ResponseRows(body, ParseBudget.unlimited());
                 for (Value row = reader.next(); row != null; row = reader.next()) {
                     rows.add(row);
                 }

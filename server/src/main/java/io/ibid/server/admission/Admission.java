@@ -50,12 +50,11 @@ public final class Admission implements AutoCloseable {
         int alpha = resource.alpha;
         return switch (resource) {
             case CONNECTIONS -> Connections.claimableMax();
-
-            // Parsing takes a multiple of a body's size.
             case BODY_MEMORY ->
                 Math.max(
                         FairShare.capacityFor(alpha, limits.bodyBytes().value() + 1),
                         Math.min(HTTP_BODY_BUDGET_BYTES.value(), heapBytes / 16));
+            case PARSED_MEMORY -> FairShare.capacityFor(alpha, heapBytes / 3);
             case STATEMENT_MEMORY -> FairShare.capacityFor(alpha, heapBytes / 4);
             default ->
                 FairShare.capacityFor(

@@ -5,11 +5,15 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_BODY_BUDGET_WAIT_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_RUNNING_STATEMENTS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_UNBUDGETED_BODY_BYTES;
 
+import io.ibid.core.value.ParseBudget;
 import io.ibid.peer.runtime.statement.ResourceShare;
 import io.ibid.server.http.BodyMemory;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.Format;
+import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.Refusal;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What one client may take of the server. A request asks it for everything that it needs. Thread-safe. */
@@ -146,7 +150,7 @@ public final class ClientShare implements ResourceShare {
         }
 
         /** The share for the statement that this worker runs. */
-        public ResourceShare share() {
+        public ClientShare share() {
             return new ClientShare(admission, client, database, this);
         }
 
@@ -211,6 +215,44 @@ public final class ClientShare implements ResourceShare {
         if (HTTP_BODY_BUDGET_WAIT_MS.observe(!isGranted)) {
             throw refusal(Resource.BODY_MEMORY);
         }
+    }
+
+    /**
+     * Parses a body. If its values find no memory, it waits for a moment.
+     *
+     * @throws Refusal 413 if the values need more than a lone credential gets, 429 or 503 if others hold the memory
+     */
+    public ParsedBody parse(Format format, byte[] body) {
+        return new BodyParser(newClaim(Resource.PARSED_MEMORY), () -> refusal(Resource.PARSED_MEMORY))
+                .parse(format, body);
+    }
+
+    /**
+     * A budget for an input that is read as a stream, which waits for a moment when others hold the memory.
+     *
+     * @param onRefused gets the 429 or 503 when it has waited in vain
+     */
+    public ParseBudget newParseBudget(String subject, Consumer<Failure> onRefused) {
+        FairShare.Claim claim = newClaim(Resource.PARSED_MEMORY);
+        return new ParseBudget(subject, claim.loneAmount(), ParseBudget.UNPOOLED_BYTES, new ParseBudget.Pool() {
+            @Override
+            public boolean tryReserve(long bytes) {
+                try {
+                    if (claim.awaitGrowth(bytes, HTTP_BODY_BUDGET_WAIT_MS.value())) {
+                        return true;
+                    }
+                } catch (InterruptedException e) {
+                    Thread.currentThread().interrupt();
+                }
+                onRefused.accept(refusal(Resource.PARSED_MEMORY).failure());
+                return false;
+            }
+
+            @Override
+            public void release(long bytes) {
+                claim.shrink(bytes);
+            }
+        });
     }
 
     /**

@@ -111,6 +111,12 @@ final class FairShare {
             this.weight = client.kind() == Client.Kind.RESTRICTED ? RESTRICTED_WEIGHT : 1;
         }
 
+        long held() {
+            synchronized (FairShare.this) {
+                return held;
+            }
+        }
+
         /** How much more the rule allows. */
         long available() {
             synchronized (FairShare.this) {

@@ -19,6 +19,7 @@ public enum Resource {
     RUNNING_STATEMENTS("running statements", 2, 1, HTTP_RUNNING_STATEMENTS),
     WAITING_STATEMENTS("waiting statements", 2, 1, HTTP_QUEUED_STATEMENTS),
     BODY_MEMORY("memory for large bodies", 2, 1, null),
+    PARSED_MEMORY("memory for parsed values", 14, 1, null),
     STATEMENT_MEMORY("memory for statements", 6, 1, null),
     LIVE_QUERIES("live queries", 2, 5, HTTP_OBSERVE_STREAMS),
     LARGE_RESULTS("space for large results", 2, 1, HTTP_LARGE_RESULTS),

@@ -2,11 +2,12 @@ package io.ibid.server.api;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
-import io.ibid.peer.runtime.statement.ResourceShare;
+import io.ibid.server.admission.ClientShare;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.Limits;
+import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.Spool;
 import io.ibid.server.routing.Principal;
 import java.util.function.BooleanSupplier;
@@ -19,13 +20,18 @@ import java.util.function.BooleanSupplier;
 record Job(
         ServedDatabase database,
         Principal principal,
-        ResourceShare share,
+        ClientShare share,
         boolean strict,
         Format bodyFormat,
         Format format,
         Limits limits,
         Deadline deadline,
         BooleanSupplier cancelled) {
+
+    /** See {@link ClientShare#parse}. The caller closes the result. */
+    ParsedBody parse(byte[] body) {
+        return share.parse(bodyFormat, body);
+    }
 
     /** The terms of a statement that begins now. */
     ServedDatabase.Terms terms() {

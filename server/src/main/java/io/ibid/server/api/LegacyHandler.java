@@ -3,6 +3,7 @@ package io.ibid.server.api;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.ParsedBody;
 import io.ibid.server.routing.Exchange;
 import io.ibid.server.routing.Role;
 import java.util.function.BiFunction;
@@ -49,8 +50,8 @@ public final class LegacyHandler {
     private void serve(Exchange exchange, BiFunction<LegacyFields, Job, Answer> route, UnaryOperator<Failure> failures)
             throws InterruptedException {
         requests.serve(exchange, false, (body, job) -> {
-            try {
-                return route.apply(LegacyFields.ofBody(job.bodyFormat().parse(body)), job);
+            try (ParsedBody parsed = job.parse(body)) {
+                return route.apply(LegacyFields.ofBody(parsed.value()), job);
             } catch (Throwable e) { // the pool thread lives on
                 return LegacyAnswer.failed(failures.apply(Failure.of(e, job.deadline())));
             }

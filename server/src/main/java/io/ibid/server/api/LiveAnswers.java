@@ -3,12 +3,14 @@ package io.ibid.server.api;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_OBSERVE_BODY_BYTES;
 
 import io.ibid.core.value.Sha256;
+import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.Observer;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
+import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.QueryType;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -34,6 +36,7 @@ final class LiveAnswers implements AutoCloseable {
     /** Holds at most one result, or one failure. An empty element only ends a {@link #poll}. */
     private final BlockingQueue<Optional<Answer>> ready = new LinkedBlockingQueue<>();
 
+    private @Nullable ParsedBody requestBody;
     private @Nullable Observer observer;
     private volatile Runnable next = () -> {};
     private volatile boolean closed;
@@ -55,7 +58,7 @@ final class LiveAnswers implements AutoCloseable {
                                         + Failure.size(HTTP_OBSERVE_BODY_BYTES.value()))
                         .refusal();
             }
-            request = ExecuteRequest.of(job.bodyFormat().parse(body));
+            request = ExecuteRequest.of(adopt(job.parse(body)));
             adopt(database.observe(
                     request.statement(),
                     request.arguments(),
@@ -82,6 +85,15 @@ final class LiveAnswers implements AutoCloseable {
             }
             job.check();
         }
+    }
+
+    /** The observer keeps the arguments, so they count until the stream ends. */
+    private synchronized Value adopt(ParsedBody parsed) {
+        requestBody = parsed;
+        if (closed) {
+            parsed.close();
+        }
+        return parsed.value();
     }
 
     private synchronized void adopt(Observer started) {
@@ -131,6 +143,9 @@ final class LiveAnswers implements AutoCloseable {
         closed = true;
         if (observer != null) {
             observer.close();
+        }
+        if (requestBody != null) {
+            requestBody.close();
         }
         for (Optional<Answer> unsent = ready.poll(); unsent != null; unsent = ready.poll()) {
             unsent.ifPresent(Answer::close);

@@ -4,6 +4,7 @@ import io.ibid.core.remote.RemoteResponse;
 import io.ibid.core.remote.ResponseRows;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.remote.PeerResponse;
 import io.ibid.server.http.Answer;
@@ -23,25 +24,26 @@ import org.jspecify.annotations.Nullable;
 record RemoteAnswer(@Nullable Failure failure, @Nullable Spool rows) implements Answer {
 
     /** Encodes what has come; a device that cannot be understood has an error of its own. */
-    static RemoteAnswer of(List<PeerResponse> answers, Spool out) {
+    static RemoteAnswer of(List<PeerResponse> answers, Spool out, ParseBudget budget) {
         String separator = "";
         for (PeerResponse answer : answers) {
             write(out, separator + "{\"peer\":" + Json.write(Value.of(answer.peerKey())) + ",\"items\":[");
-            Value.Struct.Builder rest = items(answer.response(), out);
+            Value.Struct.Builder rest = items(answer.response(), out, budget);
             rest.put("elapsedMilliseconds", Value.of(answer.elapsedMs()));
             write(out, "]," + Json.write(rest.build()).substring(1));
             separator = ",";
+            budget.close();
         }
         return new RemoteAnswer(null, out);
     }
 
     /** Writes the rows, and gives what there is to say about them. */
-    private static Value.Struct.Builder items(RemoteResponse reply, Spool out) {
+    private static Value.Struct.Builder items(RemoteResponse reply, Spool out, ParseBudget budget) {
         return switch (reply) {
             case RemoteResponse.Failed(String code, String description) -> failed(code, description);
             case RemoteResponse.Rows(byte[] body) -> {
                 try {
-                    ResponseRows rows = new ResponseRows(body);
+                    ResponseRows rows = new ResponseRows(body, budget);
                     StringBuilder text = new StringBuilder(1024);
                     for (Value.Struct row = rows.next(); row != null; row = rows.next()) {
                         Json.append(text, row);

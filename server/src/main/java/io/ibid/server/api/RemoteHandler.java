@@ -2,6 +2,7 @@ package io.ibid.server.api;
 
 import static io.ibid.server.threshold.ServerThreshold.HTTP_REMOTE_RESPONSES_BYTES;
 
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.remote.RemoteQueryCall;
 import io.ibid.server.admission.Lease;
@@ -81,8 +82,9 @@ public final class RemoteHandler {
                 }
             }
             Spool rows = database.newSpool();
-            try {
-                return RemoteAnswer.of(call.responses(), rows);
+            // A refusal becomes the error of one device's response.
+            try (ParseBudget budget = exchange.share().newParseBudget("one row", refusal -> {})) {
+                return RemoteAnswer.of(call.responses(), rows, budget);
             } catch (Throwable e) {
                 rows.close();
                 throw e;

@@ -4,7 +4,6 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_SHUTDOWN_CANCEL_MS;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_SHUTDOWN_DRAIN_MS;
 
 import io.ibid.core.threshold.Threshold;
-import io.ibid.peer.runtime.statement.ResourceShare;
 import io.ibid.peer.runtime.thread.StatementThread;
 import io.ibid.server.admission.ClientShare;
 import io.ibid.server.http.Answer;
@@ -46,7 +45,7 @@ public final class StatementPool implements AutoCloseable {
         /** Whether nobody wants the answer any more. */
         boolean isGone();
 
-        ResourceShare share();
+        ClientShare share();
     }
 
     /**
@@ -164,7 +163,7 @@ public final class StatementPool implements AutoCloseable {
         }
 
         @Override
-        public ResourceShare share() {
+        public ClientShare share() {
             return worker.share();
         }
 

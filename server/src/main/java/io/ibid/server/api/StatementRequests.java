@@ -3,7 +3,6 @@ package io.ibid.server.api;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_COMMIT_WAIT_MS;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.core.value.Value;
 import io.ibid.server.audit.Actor;
 import io.ibid.server.audit.AuditLog;
 import io.ibid.server.audit.StatementAudit;
@@ -14,6 +13,7 @@ import io.ibid.server.http.Deadline;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.Limits;
+import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.Refusal;
 import io.ibid.server.http.RequestBody;
@@ -51,9 +51,9 @@ public final class StatementRequests {
         if (RequestBody.buffered(exchange.request()) == null) {
             return false;
         }
-        try (BodyMemory memory = exchange.bodyMemory()) {
-            Value body = exchange.bodyFormat().parse(exchange.readBytes(memory));
-            return ServedOpenDatabase.typeOfText(ExecuteRequest.of(body).statement()) == QueryType.SELECT;
+        try (BodyMemory memory = exchange.bodyMemory();
+                ParsedBody body = exchange.share().parse(exchange.bodyFormat(), exchange.readBytes(memory))) {
+            return ServedOpenDatabase.typeOfText(ExecuteRequest.of(body.value()).statement()) == QueryType.SELECT;
         } catch (Refusal | IbidException malformed) {
             return false;
         } catch (InterruptedException e) {

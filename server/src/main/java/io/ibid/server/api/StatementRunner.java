@@ -8,6 +8,7 @@ import io.ibid.server.audit.StatementAudit;
 import io.ibid.server.http.Answer;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
+import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.Refusal;
 import io.ibid.server.http.Row;
@@ -24,13 +25,17 @@ final class StatementRunner {
 
     /** Never throws: whatever goes wrong becomes the answer. */
     Answer run(byte[] body, Job job, StatementAudit audit) {
-        ExecuteRequest request;
         try {
             job.principal().requireValid();
-            request = ExecuteRequest.of(job.bodyFormat().parse(body));
+            try (ParsedBody parsed = job.parse(body)) {
+                return run(ExecuteRequest.of(parsed.value()), job, audit);
+            }
         } catch (RuntimeException | StackOverflowError e) {
             return Answer.failed(QueryType.UNKNOWN, Failure.of(e, job.deadline()));
         }
+    }
+
+    private Answer run(ExecuteRequest request, Job job, StatementAudit audit) {
         try (ServedDatabase.Outcome outcome =
                 job.database().execute(request.statement(), request.arguments(), job.terms())) {
             Answer answer = answer(outcome, job);

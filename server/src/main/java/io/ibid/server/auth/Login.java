@@ -9,6 +9,8 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.ParseLimitException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.link.Rejections;
 import io.ibid.peer.transport.login.Logins;
@@ -144,10 +146,12 @@ public final class Login {
                 Login::invalidBody,
                 InputStream::readAllBytes);
         try {
-            if (Json.parse(body) instanceof Value.Struct object) {
+            if (Json.parse(body, ParseBudget.upTo("the body", 4 * LOGIN_REQUEST_BYTES.value())) instanceof Value.Struct object) {
                 return object;
             }
             throw invalidBody().refusal();
+        } catch (ParseLimitException e) {
+            throw new Failure(413, "http/body-too-large", String.valueOf(e.getMessage())).refusal();
         } catch (MalformedException e) {
             throw invalidBody().refusal();
         }

@@ -8,6 +8,8 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.ParseLimitException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.transport.stream.ForwardProxy;
 import java.io.ByteArrayOutputStream;
@@ -162,9 +164,12 @@ public final class ProviderClient {
         } finally {
             exchange.cancel(true);
         }
+        ParseBudget budget = ParseBudget.upTo("the response", 16 * PROVIDER_RESPONSE_BYTES.value());
         try {
             return new Response(
-                    status.get(), Json.parse(body.toByteArray()) instanceof Value.Struct json ? json : null);
+                    status.get(), Json.parse(body.toByteArray(), budget) instanceof Value.Struct json ? json : null);
+        } catch (ParseLimitException e) {
+            throw new ExecutionException(e);
         } catch (MalformedException notJson) {
             return new Response(status.get(), null);
         }
@@ -182,6 +187,9 @@ public final class ProviderClient {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ResponseTooLargeException) {
                 return "responded with more than " + PROVIDER_RESPONSE_BYTES.value() + " bytes";
+            }
+            if (cause instanceof ParseLimitException) {
+                return "responded with too much: " + cause.getMessage();
             }
             if (cause instanceof SSLException) {
                 return "cannot be reached: the TLS handshake failed, or its certificate is not trusted";

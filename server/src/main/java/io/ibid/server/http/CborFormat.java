@@ -4,6 +4,7 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_IDS_PIECE_BYTES;
 
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,10 +28,10 @@ final class CborFormat implements Format {
     }
 
     @Override
-    public Value parse(byte[] body) {
+    public Value parse(byte[] body, ParseBudget budget) {
         boolean isTagged = Arrays.equals(
                 body, 0, Math.min(body.length, SELF_DESCRIBED.length), SELF_DESCRIBED, 0, SELF_DESCRIBED.length);
-        return Cbor.decodeAny(isTagged ? Arrays.copyOfRange(body, SELF_DESCRIBED.length, body.length) : body);
+        return Cbor.decodeAny(isTagged ? Arrays.copyOfRange(body, SELF_DESCRIBED.length, body.length) : body, budget);
     }
 
     @Override

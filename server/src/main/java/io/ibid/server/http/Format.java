@@ -1,5 +1,6 @@
 package io.ibid.server.http;
 
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.util.Locale;
 import java.util.function.Consumer;
@@ -19,7 +20,7 @@ public sealed interface Format permits JsonFormat, CborFormat {
     String mediaType();
 
     /** @throws io.ibid.core.value.MalformedException saying what is wrong and where */
-    Value parse(byte[] body);
+    Value parse(byte[] body, ParseBudget budget);
 
     /** An encoder for the rows of one answer; confined to the thread that runs its statement. */
     RowEncoder rows();

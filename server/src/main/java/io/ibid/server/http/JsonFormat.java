@@ -3,6 +3,7 @@ package io.ibid.server.http;
 import static io.ibid.server.threshold.ServerThreshold.HTTP_IDS_PIECE_BYTES;
 
 import io.ibid.core.value.Json;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
@@ -16,8 +17,8 @@ final class JsonFormat implements Format {
     }
 
     @Override
-    public Value parse(byte[] body) {
-        return Json.parse(body);
+    public Value parse(byte[] body, ParseBudget budget) {
+        return Json.parse(body, budget);
     }
 
     @Override

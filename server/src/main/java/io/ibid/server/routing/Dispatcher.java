@@ -72,7 +72,11 @@ public final class Dispatcher implements Handler {
             } else {
                 Route route = exchange.requireRoute();
                 exchange.principal().require(route.rule());
-                route.handler().handle(exchange);
+                try {
+                    route.handler().handle(exchange);
+                } finally {
+                    exchange.releaseBody();
+                }
             }
         } catch (Refusal | IbidException e) {
             if (exchange.response().isSent()) {

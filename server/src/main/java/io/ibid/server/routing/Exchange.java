@@ -21,6 +21,7 @@ import io.ibid.server.http.ClientWatch;
 import io.ibid.server.http.Failure;
 import io.ibid.server.http.Format;
 import io.ibid.server.http.Limits;
+import io.ibid.server.http.ParsedBody;
 import io.ibid.server.http.QueryType;
 import io.ibid.server.http.Refusal;
 import io.ibid.server.http.RequestBody;
@@ -48,6 +49,7 @@ public final class Exchange {
     private final @Nullable Route route;
 
     private final Limits limits;
+    private @Nullable ParsedBody parsedBody;
     private final Admission admission;
     private final ClientWatch client = ClientWatch.current();
     private final ResponseWriter writer;
@@ -294,13 +296,22 @@ public final class Exchange {
         return RequestBody.read(request, limits, memory);
     }
 
-    /** Reads and parses the body, which is JSON or CBOR. */
+    /** Reads and parses the body, which is JSON or CBOR. Its values count against the share until the request ends. */
     public Value readBody() throws InterruptedException {
         Format format = bodyFormat();
         try (BodyMemory memory = bodyMemory()) {
             byte[] body = readBytes(memory);
             principal.requireValid();
-            return format.parse(body);
+            releaseBody();
+            ParsedBody parsed = share().parse(format, body);
+            parsedBody = parsed;
+            return parsed.value();
+        }
+    }
+
+    void releaseBody() {
+        if (parsedBody != null) {
+            parsedBody.close();
         }
     }
 

@@ -2,9 +2,10 @@ package io.ibid.server.transfer;
 
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.attachment.HeldContent;
-import io.ibid.peer.runtime.statement.ResourceShare;
+import io.ibid.server.admission.ClientShare;
 import io.ibid.server.api.ServedDatabase;
 import io.ibid.server.audit.StatementAudit;
 import io.ibid.server.http.Deadline;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 public final class Transfer {
     private final ServedDatabase database;
     private final Principal principal;
-    private final ResourceShare share;
+    private final ClientShare share;
     private final StatementAudit audit;
     private final Limits limits;
     private final List<Value> warnings = new CopyOnWriteArrayList<>();
@@ -30,7 +31,7 @@ public final class Transfer {
     private volatile Value.Struct progress = progress("starting", 0, 0, 0);
     private volatile @Nullable Failure databaseFailure;
 
-    Transfer(ServedDatabase database, Principal principal, ResourceShare share, StatementAudit audit, Limits limits) {
+    Transfer(ServedDatabase database, Principal principal, ClientShare share, StatementAudit audit, Limits limits) {
         this.database = database;
         this.principal = principal;
         this.share = share;
@@ -77,6 +78,11 @@ public final class Transfer {
         Failure refusal = limits.attachmentTooLarge();
         databaseFailure = refusal;
         return "this server accepts " + Failure.size(limits.attachmentBytes().value()) + " (--max-attachment)";
+    }
+
+    /** The caller's share of the memory for parsed values. A refusal gives the request its status. */
+    public ParseBudget newParseBudget() {
+        return share.newParseBudget("one record", refusal -> databaseFailure = refusal);
     }
 
     public boolean isEncrypted() {

@@ -4,6 +4,7 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_IDS_PIECE_BYTES;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -23,7 +24,7 @@ class FormatTest {
                 assertThat(piece.length).isLessThan(HTTP_IDS_PIECE_BYTES.intValue() + 100);
                 body.bytes(piece);
             });
-            assertThat(((Value.Struct) format.parse(body.toByteArray())).get("mutatedDocumentIds"))
+            assertThat(((Value.Struct) format.parse(body.toByteArray(), ParseBudget.unlimited())).get("mutatedDocumentIds"))
                     .isEqualTo(new Value.Array(ids));
         }
     }

@@ -2,7 +2,9 @@ package io.ibid.transfer.csv;
 
 import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
+import io.ibid.transfer.file.RecordLimit;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -107,10 +109,10 @@ final class CellText {
         return JSON_STRING_OR_NUMBER.matcher(json).replaceAll(token -> isCode(token.group()) ? "\"$0\"" : "$0");
     }
 
-    /** The object or list that the cell holds as JSON; null when it holds none. */
+    /** The object or list that the cell holds as JSON; null when it holds none, or more than an import would read. */
     static @Nullable Value container(String cell) {
         try {
-            return mayBeContainer(cell) ? Json.parse(cell) : null;
+            return mayBeContainer(cell) ? Json.parse(cell, ParseBudget.upTo("a cell", RecordLimit.bytes())) : null;
         } catch (MalformedException notJson) {
             return null;
         }

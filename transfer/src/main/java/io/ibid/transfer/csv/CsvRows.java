@@ -4,6 +4,10 @@ import de.siegmar.fastcsv.reader.AbstractBaseCsvCallbackHandler;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.FieldMismatchStrategy;
+import io.ibid.core.value.Json;
+import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.ParseLimitException;
 import io.ibid.transfer.file.InputFile;
 import io.ibid.transfer.file.RecordLimit;
 import io.ibid.transfer.message.CommandFailure;
@@ -113,17 +117,47 @@ final class CsvRows implements AutoCloseable {
             line = linesBefore + startingLineNumber;
             cells = new ArrayList<>(cells.size());
             bytes = 0;
+            file.recordBudget().close();
         }
 
         @Override
         protected void handleField(int index, char[] buffer, int offset, int length, boolean quoted) {
             String text = new String(buffer, offset, length);
-            // Parsed JSON takes many times the memory of its text.
-            bytes += RecordLimit.VALUE_BYTES + (CellText.mayBeContainer(text) ? 8L * length : length);
+            String trimmed = CellText.trim(text);
+            charge(RecordLimit.VALUE_BYTES + (long) length);
+            if (CellText.mayBeContainer(trimmed)) {
+                charge(parsedBytes(trimmed));
+            }
+            cells.add(new CsvRow.Cell(quoted ? text : trimmed, quoted && !areQuotesMeaningless));
+        }
+
+        /** Parsed JSON takes many times the memory of its text. Only a large row is worth parsing it twice. */
+        private long parsedBytes(String json) {
+            if (bytes <= ParseBudget.UNPOOLED_BYTES) {
+                return 7L * json.length();
+            }
+            // The shared budget pays for the trial in advance, at the most that it can take.
+            long trialBytes = Math.min(RecordLimit.bytes(), (long) ParseBudget.JSON_GROWTH_MAX * json.length());
+            file.recordBudget().charge(trialBytes);
+            ParseBudget measured = ParseBudget.upTo("a cell", RecordLimit.bytes());
+            try {
+                Json.parse(json, measured);
+                return measured.usedBytes();
+            } catch (ParseLimitException tooLarge) {
+                throw file.failure(line, RecordLimit.problem());
+            } catch (MalformedException noJson) {
+                return 0;
+            } finally {
+                file.recordBudget().refund(trialBytes);
+            }
+        }
+
+        private void charge(long more) {
+            bytes += more;
             if (RecordLimit.isExceededBy(bytes)) {
                 throw file.failure(line, RecordLimit.problem());
             }
-            cells.add(new CsvRow.Cell(quoted ? text : CellText.trim(text), quoted && !areQuotesMeaningless));
+            file.recordBudget().charge(more);
         }
 
         @Override

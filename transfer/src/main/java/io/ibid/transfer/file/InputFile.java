@@ -2,6 +2,7 @@ package io.ibid.transfer.file;
 
 import static io.ibid.transfer.file.TransferThreshold.IMPORT_SAMPLE_BYTES;
 
+import io.ibid.core.value.ParseBudget;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.transfer.message.CommandFailure;
 import java.io.FilterInputStream;
@@ -46,6 +47,7 @@ public final class InputFile implements AutoCloseable {
     private final String sample;
     private final boolean isSampleWhole;
     private LongConsumer progress = position -> {};
+    private ParseBudget recordBudget = ParseBudget.unlimited();
 
     private InputFile(FileName name, SealedFile content, boolean isCopy, @Nullable Charset given, Warnings warnings)
             throws IOException {
@@ -190,8 +192,19 @@ public final class InputFile implements AutoCloseable {
         return CommandFailure.failure(at(line, problem));
     }
 
+    /** Takes over the budget. */
+    public void chargeRecordsTo(ParseBudget budget) {
+        recordBudget = budget;
+    }
+
+    /** Pays for the record that is being read. A reader closes it before each record. */
+    public ParseBudget recordBudget() {
+        return recordBudget;
+    }
+
     @Override
     public void close() {
+        recordBudget.close();
         try {
             if (isCopy) {
                 Files.delete(content.path());

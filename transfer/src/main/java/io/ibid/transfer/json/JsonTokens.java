@@ -93,6 +93,7 @@ final class JsonTokens implements AutoCloseable {
     Value record() {
         recordLine = line();
         recordBytes = 0;
+        file.recordBudget().close();
         try {
             return value();
         } catch (IOException broken) {
@@ -178,6 +179,7 @@ final class JsonTokens implements AutoCloseable {
         if (RecordLimit.isExceededBy(recordBytes)) {
             throw tooLarge();
         }
+        file.recordBudget().charge(bytes);
     }
 
     private CommandFailure tooLarge() {

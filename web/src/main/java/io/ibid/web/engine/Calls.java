@@ -5,6 +5,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,6 +17,9 @@ import org.slf4j.Logger;
 
 /** Routes the calls of pages to their handlers, and tracks those that have not ended. Loop only. */
 public final class Calls {
+    /** The memory of one call's arguments: a quarter of the heap that the engine plans with. */
+    private static final long PARSED_BYTES_MAX = 256 << 20;
+
     private static final Logger LOG = Logs.of(Calls.class);
 
     /** The kind of a message to a page. JavaScript sees the ordinal. */
@@ -73,9 +77,10 @@ public final class Calls {
         }
     }
 
-    private static Value.Struct decode(byte[] arguments) {
+    /** Decodes arguments that a page has encoded. */
+    public static Value.Struct decode(byte[] arguments) {
         try {
-            return Cbor.decodeAny(arguments) instanceof Value.Struct struct ? struct : Value.Struct.EMPTY;
+            return Cbor.decodeAny(arguments, ParseBudget.upTo("one call", PARSED_BYTES_MAX)) instanceof Value.Struct struct ? struct : Value.Struct.EMPTY;
         } catch (MalformedException e) {
             throw new IbidException(ErrorCode.VALIDATION, "Invalid arguments: " + e.getMessage(), e);
         }

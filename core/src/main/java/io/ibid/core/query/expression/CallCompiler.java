@@ -63,6 +63,7 @@ final class CallCompiler {
             for (int i = 0; i < values.length; i++) {
                 values[i] = arguments[i].evaluate(scope);
             }
+            scope.callAt = at;
             try {
                 return function.apply(values, scope);
             } catch (IbidException failure) {

@@ -2,6 +2,7 @@ package io.ibid.core.query.expression;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.query.syntax.QueryException;
+import io.ibid.core.value.ParseBudget;
 
 /**
  * Accounts for what the operators of one execution keep in memory: sorts, groups and DISTINCT share one budget. The figures are
@@ -10,6 +11,8 @@ import io.ibid.core.query.syntax.QueryException;
 public final class Memory {
     /** Takes from the limits in steps, because they may be shared and so cost more to ask than a counter. */
     private static final long STEP_BYTES = 64 * 1024;
+
+    private static final int UNCOUNTED_PARSED_BYTES = 1024;
 
     private final Limits limits;
     private long reservedBytes;
@@ -41,6 +44,22 @@ public final class Memory {
             limits.release(spare);
             reservedBytes -= spare;
         }
+    }
+
+    /** A budget that fails as {@link #grow} does. */
+    ParseBudget newParseBudget() {
+        return new ParseBudget("a string", Long.MAX_VALUE, UNCOUNTED_PARSED_BYTES, new ParseBudget.Pool() {
+            @Override
+            public boolean tryReserve(long bytes) {
+                grow(bytes, "parsing a string", "pass a shorter one");
+                return true;
+            }
+
+            @Override
+            public void release(long bytes) {
+                shrink(bytes);
+            }
+        });
     }
 
     void releaseAll() {

@@ -5,9 +5,12 @@ import io.ibid.core.query.data.Row;
 import io.ibid.core.query.data.Sizes;
 import io.ibid.core.query.function.Invocation;
 import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +32,12 @@ public final class Scope implements Invocation {
     private @Nullable Warnings warnings;
     private int buildingDepth;
     private long buildingBytes;
+
+    /** Where the call of the running function stands in the statement. */
+    int callAt;
+
+    /** By {@link #callAt}. One expression can hold the results of thousands of calls, so each call pays for its last one. */
+    private @Nullable Map<Integer, ParseBudget> parsed;
 
     /** The current group, where there is one. */
     public Value[] groupKeys = NONE;
@@ -73,6 +82,7 @@ public final class Scope implements Invocation {
         if (memory != null) {
             memory.releaseAll();
         }
+        parsed = null;
     }
 
     /**
@@ -126,6 +136,16 @@ public final class Scope implements Invocation {
                 .put("request_id", origin.requestId().isEmpty() ? Value.MISSING : Value.of(origin.requestId()))
                 .put("start_time", Value.of(Instant.ofEpochMilli(limits.nowMs()).toString()))
                 .build();
+    }
+
+    @Override
+    public ParseBudget parseBudget() {
+        if (parsed == null) {
+            parsed = new TreeMap<>();
+        }
+        ParseBudget budget = parsed.computeIfAbsent(callAt, at -> memory().newParseBudget());
+        budget.close();
+        return budget;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.query.syntax.TextLength;
 import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,7 +35,7 @@ final class TextFunctions {
                 Function.strict(
                         "ends_with", 2, 2, (a, in) -> pair("ends_with", a, in, (s, t) -> Value.of(s.endsWith(t)))),
                 Function.strict("pos", 2, 2, (a, in) -> pair("pos", a, in, TextFunctions::position)),
-                Function.strict("split", 2, 2, (a, in) -> pair("split", a, in, TextFunctions::split)),
+                Function.strict("split", 2, 2, (a, in) -> pair("split", a, in, (text, delimiter) -> split(text, delimiter, in.parseBudget()))),
                 Function.strict("char_length", 1, 1, (a, in) -> charLength("char_length", a, in)),
                 Function.strict("character_length", 1, 1, (a, in) -> charLength("character_length", a, in)),
                 Function.strict(
@@ -77,15 +78,19 @@ final class TextFunctions {
         return Value.of(found < 0 ? -1 : text.codePointCount(0, found));
     }
 
-    private static Value split(String text, String delimiter) {
+    private static Value split(String text, String delimiter, ParseBudget budget) {
+        int partBytes = ParseBudget.ELEMENT_BYTES + ParseBudget.TEXT_BYTES;
+        budget.charge(text.length());
         List<Value> parts = new ArrayList<>();
         if (delimiter.isEmpty()) {
+            budget.charge((long) partBytes * text.length());
             text.codePoints().forEach(c -> parts.add(Value.of(Character.toString(c))));
             return new Value.Array(parts);
         }
         TextSearch search = new TextSearch(delimiter);
         int from = 0;
         for (int to = search.in(text, 0); to >= 0; to = search.in(text, from)) {
+            budget.charge(partBytes);
             parts.add(Value.of(text.substring(from, to)));
             from = to + delimiter.length();
         }

@@ -60,7 +60,7 @@ final class TypeFunctions {
             return in.wrongType("deserialize_json");
         }
         try {
-            return Json.parse(json);
+            return Json.parse(json, in.parseBudget());
         } catch (MalformedException invalid) {
             return in.wrongType("deserialize_json");
         }

@@ -2,7 +2,9 @@ package io.ibid.core.sync.send;
 
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.query.data.Sizes;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.subscription.QueryCache;
@@ -12,6 +14,8 @@ import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.ParseLimitException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
@@ -24,7 +28,14 @@ import org.slf4j.Logger;
 final class RemoteSubscriptions {
     private static final Logger log = Logs.of(RemoteSubscriptions.class);
 
+    /** The memory of a compiled query for each character of its text, roughly. */
+    private static final int BYTES_PER_CHAR = 16;
+
+    /** A query this short without arguments is not charged, because the sessions of a whole fleet share it through the {@link QueryCache}. */
+    private static final int SHARED_CHARS = 256;
+
     private final SendContext context;
+    private final ParseBudget budget;
     private final RoutingFields routing;
     private final QueryCache queryCache;
 
@@ -39,6 +50,8 @@ final class RemoteSubscriptions {
 
     RemoteSubscriptions(SendContext context, QueryCache queryCache, RoutingFields routing) {
         this.context = context;
+        this.budget = ParseBudget.ofShare(
+                "the subscriptions", context.env().memory().of(MemoryUse.REMOTE_SUBSCRIPTIONS), 2 * SyncThreshold.ALL_SUBSCRIPTIONS_BYTES.value());
         this.routing = routing;
         this.queryCache = queryCache;
     }
@@ -68,16 +81,20 @@ final class RemoteSubscriptions {
         SortedMap<Long, RemoteSubscription> byId = new TreeMap<>();
         all.forEach(subscription -> byId.put(subscription.id(), subscription));
         for (long id : subs.removed()) {
-            if (byId.remove(id) == null) {
+            RemoteSubscription removed = byId.remove(id);
+            if (removed == null) {
                 throw new ProtocolException("SUBS removes the unknown query " + id);
             }
+            budget.refund(memoryBytes(removed.query()));
         }
         for (Message.Query added : subs.added()) {
             if (SyncThreshold.SUBSCRIPTIONS.isReachedBy(byId.size())) {
                 throw new ProtocolException(
                         FaultCode.LIMIT, "SUBS with more than " + SyncThreshold.SUBSCRIPTIONS.value() + " queries");
             }
-            if (byId.putIfAbsent(added.id(), create(added, snapshot)) != null) {
+            RemoteSubscription created = create(added, snapshot);
+            charge(created);
+            if (byId.putIfAbsent(added.id(), created) != null) {
                 throw new ProtocolException("SUBS adds query " + added.id() + " again");
             }
         }
@@ -88,6 +105,29 @@ final class RemoteSubscriptions {
         queries = allQueries.stream()
                 .filter(query -> !query.collection().equals(DocumentKey.SMALL_PEER_INFO))
                 .toList();
+    }
+
+    private void charge(RemoteSubscription subscription) {
+        try {
+            budget.charge(memoryBytes(subscription.query()));
+        } catch (ParseLimitException e) {
+            throw ProtocolException.of("SUBS", e);
+        }
+    }
+
+    private static long memoryBytes(@Nullable SubscriptionQuery query) {
+        if (query == null) {
+            return 0;
+        }
+        int chars = query.canonicalText().length();
+        return query.arguments().isEmpty() && chars <= SHARED_CHARS
+                ? 0
+                : Sizes.of(query.arguments()) + (long) BYTES_PER_CHAR * chars;
+    }
+
+    /** The session has ended. Idempotent. */
+    void close() {
+        budget.close();
     }
 
     List<SubscriptionQuery> queries() {

@@ -146,6 +146,7 @@ public final class Sender {
             pump.close();
         }
         lanes.close(); // again, since the event that has ended the session may have gone on
+        subscriptions.close();
     }
 
     // ---- SUBS and RESUME

@@ -10,6 +10,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.context.SessionContext;
@@ -28,6 +29,7 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.ParseBudget;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -82,6 +84,7 @@ public final class Session implements Link.Handler, SessionContext {
     private final LinkTerms terms;
     private final FrameWriter out;
     private final FrameReader in;
+    private final ParseBudget parsed;
     private final Handshake handshake;
     private final Keepalive keepalive;
     private final Pacer pacer;
@@ -114,7 +117,8 @@ public final class Session implements Link.Handler, SessionContext {
         this.link = link;
         this.terms = terms;
         this.sideChannels = new ChannelMultiplexer(host, owner.sideChannels());
-        this.in = new FrameReader();
+        this.parsed = ParseBudget.ofShare("one message", host.env().memory().of(MemoryUse.SYNC_MESSAGES), 2 * SyncThreshold.ENTRY_BYTES.value());
+        this.in = new FrameReader(parsed);
         this.handshake = new Handshake(host, link);
         this.out = new FrameWriter(handshake.hlc());
         this.keepalive = new Keepalive(link, nowMs());
@@ -189,7 +193,9 @@ public final class Session implements Link.Handler, SessionContext {
                 endProbation();
                 sideChannels.received(frame);
             } else {
-                dispatchMessages(frame);
+                try (parsed) {
+                    dispatchMessages(frame);
+                }
             }
             if (keepalive.setRemoteBackground(in.isInBackground()) && keepalive.isIdle()) {
                 noteTraffic(false);

@@ -8,10 +8,15 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Path;
 
 /** Reads what {@link DictionaryWriter} writes, and keeps the same dictionaries. */
 final class DictionaryReader {
+    /** The memory of an actor that is spelled out, and of its place in a vector. */
+    static final int ACTOR_BYTES = 48;
+
+    private final ParseBudget budget;
     private final Dictionary<Actor> actors = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
     private final Dictionary<String> collections = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
     private final Dictionary<Path> paths = new Dictionary<>(SyncThreshold.DICTIONARY_ITEMS);
@@ -19,9 +24,15 @@ final class DictionaryReader {
     private long previousHlc;
     private long previousFloor;
 
-    DictionaryReader(long firstHlc) {
+    DictionaryReader(long firstHlc, ParseBudget budget) {
+        this.budget = budget;
         this.previousHlc = firstHlc;
         this.previousFloor = firstHlc;
+    }
+
+    /** Pays for the message that is being read. */
+    ParseBudget budget() {
+        return budget;
     }
 
     long hlc(ByteReader in) {
@@ -57,6 +68,7 @@ final class DictionaryReader {
         if (size == 0) {
             return VersionVector.EMPTY;
         }
+        budget.charge((long) ACTOR_BYTES * size);
         Actor[] vectorActors = new Actor[size];
         long[] hlcs = new long[size];
         for (int i = 0; i < size; i++) {
@@ -86,6 +98,7 @@ final class DictionaryReader {
         }
         int start = in.position();
         Path path = CellCodec.readPath(in);
+        budget.charge((long) ParseBudget.TEXT_BYTES * path.depth());
         if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(in.position() - start)) {
             paths.add(path);
         }
@@ -100,7 +113,7 @@ final class DictionaryReader {
         String collection = collection(in);
         int length = in.varint(DocumentId.BYTES_MAX);
         Dictionary.Document document =
-                new Dictionary.Document(new DocumentKey(collection, DocumentId.read(in, length)));
+                new Dictionary.Document(new DocumentKey(collection, DocumentId.read(in, length, budget)));
         if (!SyncThreshold.DICTIONARY_VALUE_BYTES.isExceededBy(length)) {
             documents.add(document);
         }

@@ -18,6 +18,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.CborReader;
 import io.ibid.core.value.FieldType;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -29,7 +30,11 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes what {@link EntryWriter} writes. It returns only valid deltas, so that merging them cannot fail. */
 final class EntryReader {
+    /** The memory of an entry, a cell or an epoch, without its values and its path. */
+    private static final int ITEM_BYTES = 96;
+
     private final DictionaryReader dictionaries;
+    private final ParseBudget budget;
     private Dot previousDot = Dot.ZERO;
 
     /** Null until an entry of the present CHUNK starts like a plain document. */
@@ -39,6 +44,7 @@ final class EntryReader {
 
     EntryReader(DictionaryReader dictionaries) {
         this.dictionaries = dictionaries;
+        this.budget = dictionaries.budget();
     }
 
     /** Reads the entries that end in one CHUNK. */
@@ -78,6 +84,8 @@ final class EntryReader {
         VersionVector knownReap = isFresh ? VersionVector.EMPTY : document.reap();
         VersionVector changed = dictionaries.vector(in);
         VersionVector vv = knownVv.join(changed);
+        // The entry repeats what the dictionary knows, however short it is on the wire.
+        budget.charge(ITEM_BYTES + (long) DictionaryReader.ACTOR_BYTES * (knownVv.size() + knownReap.size()));
         previousDot = EntryWriter.greatest(changed);
         if (kind == EntryWriter.KIND_DIGEST) {
             if ((head & ~EntryWriter.IS_FRESH) != kind) {
@@ -117,7 +125,7 @@ final class EntryReader {
         int size = in.count(3);
         SortedMap<Path, Dot> epochs = new TreeMap<>();
         for (int i = 0; i < size; i++) {
-            Path path = dictionaries.path(in);
+            Path path = path(in);
             epochs.put(path, dictionaries.dot(in));
         }
         return epochs;
@@ -134,13 +142,20 @@ final class EntryReader {
         PlainSlots slots = plainSlots == null ? new PlainSlots(chunkBytes) : plainSlots;
         plainSlots = slots;
         slots.begin(dot(in, in.u8()));
-        CborReader values = new CborReader(in);
+        CborReader values = new CborReader(in, budget);
         for (int i = 1; i < size && isOneCell(in.peek(), FieldType.REGISTER.rank()); i++) {
             int tag = in.u8();
-            Path path = dictionaries.path(in);
+            Path path = path(in);
             slots.add(path, dot(in, tag), values);
         }
         return slots;
+    }
+
+    /** The path of a slot or an epoch. Staging spells it out, even if the wire has only its number. */
+    private Path path(ByteReader in) {
+        Path path = dictionaries.path(in);
+        budget.charge(ITEM_BYTES + (long) path.chars());
+        return path;
     }
 
     private static boolean isOneCell(int tag, int rank) {
@@ -160,7 +175,7 @@ final class EntryReader {
         while (slots.size() < size) {
             int tag = in.u8();
             int rank = tag & EntryWriter.RANK_MASK;
-            SlotKey key = rank == 0 ? SlotKey.EXIST : CellCodec.key(dictionaries.path(in), rank);
+            SlotKey key = rank == 0 ? SlotKey.EXIST : CellCodec.key(path(in), rank);
             slots.append(key, (tag & EntryWriter.ONE_CELL) != 0 ? one(in, key.type(), tag) : several(in, key.type()));
         }
         return slots;
@@ -173,6 +188,7 @@ final class EntryReader {
 
     private Slot several(ByteReader in, @Nullable FieldType type) {
         int size = in.count(3);
+        budget.charge((long) ITEM_BYTES * size);
         Dot[] dots = new Dot[size];
         Cell[] cells = new Cell[size];
         for (int i = 0; i < size; i++) {
@@ -192,14 +208,14 @@ final class EntryReader {
             return Cell.EXISTS;
         }
         return switch (type) {
-            case REGISTER -> new Cell.Register(Cbor.read(in));
+            case REGISTER -> new Cell.Register(Cbor.read(in, budget));
             case ATTACHMENT -> {
-                if (Cbor.read(in) instanceof Value.Struct token) {
+                if (Cbor.read(in, budget) instanceof Value.Struct token) {
                     yield new Cell.Attachment(token);
                 }
                 throw new ProtocolException("CHUNK with an attachment token that is not an object");
             }
-            case PN_COUNTER -> new Cell.PnCounter(Cbor.read(in));
+            case PN_COUNTER -> new Cell.PnCounter(Cbor.read(in, budget));
             case COUNTER -> {
                 Dot epoch = switch (in.u8()) {
                     case EntryWriter.EPOCH_ZERO -> Dot.ZERO;
@@ -215,6 +231,7 @@ final class EntryReader {
 
     private VersionVector floor(ByteReader in, VersionVector knownVv) {
         int size = in.count(1);
+        budget.charge((long) DictionaryReader.ACTOR_BYTES * size);
         Actor[] actors = new Actor[size];
         long[] hlcs = new long[size];
         for (int i = 0; i < size; i++) {
@@ -225,8 +242,8 @@ final class EntryReader {
         return VersionVector.ofSorted(actors, hlcs);
     }
 
-    private static Hint hint(ByteReader in) {
-        if (Cbor.read(in) instanceof Value.Struct fields) {
+    private Hint hint(ByteReader in) {
+        if (Cbor.read(in, budget) instanceof Value.Struct fields) {
             return new Hint(fields);
         }
         throw new ProtocolException("CHUNK with a routing hint that is not an object");

@@ -6,6 +6,8 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.Cbor;
+import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.ParseLimitException;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,9 @@ import org.jspecify.annotations.Nullable;
  * messages or a {@link ProtocolException}, after which the reader must not be used again.
  */
 public final class FrameReader {
+    /** Pays for one message at a time. */
+    private final ParseBudget budget;
+
     private ByteReader in = new ByteReader(new byte[0]);
     /** The timestamp in HELLO, from which each dictionary starts; null before HELLO. */
     private @Nullable Long helloHlc;
@@ -32,6 +37,16 @@ public final class FrameReader {
     private long previousAcked;
     private long previousRevision;
     private long previousForgetSeen;
+
+    /** For a HELLO, and for an observer of a session. */
+    public FrameReader() {
+        this(ParseBudget.unlimited());
+    }
+
+    /** @param budget holds the values of a message until {@link #next} is called again, or the caller closes it */
+    public FrameReader(ParseBudget budget) {
+        this.budget = budget;
+    }
 
     /** Starts a frame, whose messages {@link #next} then returns. */
     public void open(byte[] frame) {
@@ -105,6 +120,7 @@ public final class FrameReader {
 
     /** The next message of the frame, or null at its end. */
     public @Nullable Message next() {
+        budget.close();
         while (in.remaining() > 0) {
             int number = in.u8();
             MessageType type = MessageType.of(number);
@@ -116,6 +132,8 @@ public final class FrameReader {
                 return read(type);
             } catch (ProtocolException e) {
                 throw e;
+            } catch (ParseLimitException e) {
+                throw ProtocolException.of(type.name(), e);
             } catch (IbidException | IllegalArgumentException e) {
                 // Decoders of values and the constructors of sorted things reject invalid input.
                 throw new ProtocolException("malformed " + type + ": " + e.getMessage());
@@ -232,7 +250,7 @@ public final class FrameReader {
             Value.Struct arguments = Value.Struct.EMPTY;
             if (id != Message.Query.EVERYTHING) {
                 text = text(SyncThreshold.SUBSCRIPTION_TEXT_CHARS.intValue());
-                if (!(Cbor.read(in) instanceof Value.Struct struct)) {
+                if (!(Cbor.read(in, budget) instanceof Value.Struct struct)) {
                     throw new ProtocolException("SUBS with arguments that are not an object");
                 }
                 arguments = struct;
@@ -354,6 +372,8 @@ public final class FrameReader {
             return lane(lane).feedPiece(piece);
         } catch (ProtocolException e) {
             throw e;
+        } catch (ParseLimitException e) {
+            throw ProtocolException.of("REUSE", e);
         } catch (IbidException | IllegalArgumentException e) {
             throw new ProtocolException("malformed REUSE: " + e.getMessage());
         }
@@ -483,7 +503,7 @@ public final class FrameReader {
         if (helloHlc == null) {
             throw new AssertionError("a dictionary before HELLO");
         }
-        return new DictionaryReader(helloHlc);
+        return new DictionaryReader(helloHlc, budget);
     }
 
     private boolean flag() {

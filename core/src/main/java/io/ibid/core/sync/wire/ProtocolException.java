@@ -3,6 +3,7 @@ package io.ibid.core.sync.wire;
 import io.ibid.core.env.ConnectionFailure;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.value.ParseLimitException;
 
 /** Ends a session with an ERROR, usually because the remote peer broke the protocol. The text is sent to that peer. */
 public final class ProtocolException extends IbidException {
@@ -29,6 +30,13 @@ public final class ProtocolException extends IbidException {
 
     public ConnectionFailure failure() {
         return new ConnectionFailure(kind, String.valueOf(getMessage()));
+    }
+
+    /** A message whose values do not fit. If other work holds the memory, the remote peer has done nothing wrong and tries again. */
+    public static ProtocolException of(String messageType, ParseLimitException cause) {
+        return new ProtocolException(
+                cause.isTemporary() ? FaultCode.BUSY : FaultCode.LIMIT,
+                messageType + " was rejected: " + cause.getMessage() + ", which grows with the receiver's heap");
     }
 
     public FaultCode fault() {

@@ -20,6 +20,7 @@ import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Nesting;
+import io.ibid.core.value.ParseBudget;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.RecentShapes;
 import io.ibid.core.value.Value;
@@ -174,7 +175,7 @@ final class PlainEntryTest {
     }
 
     private static List<Message.Entry> read(byte[] bytes) {
-        return new LaneReader(new DictionaryReader(0)).feed(new ByteReader(bytes));
+        return new LaneReader(new DictionaryReader(0, ParseBudget.unlimited())).feed(new ByteReader(bytes));
     }
 
     /** Null for what a frame's reader reports as a violation of the protocol. */
