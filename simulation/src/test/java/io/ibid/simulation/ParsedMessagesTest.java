@@ -37,7 +37,8 @@ class ParsedMessagesTest {
         insert("exceeds", 450_000);
         assertThat(Lab.knows(server, "cars", "exceeds")).isFalse();
         assertThat(lab.errors().getFirst())
-                .startsWith("LIMIT CHUNK was rejected: the values in one message need more memory than the limit of 32 MiB");
+                .startsWith(
+                        "LIMIT CHUNK was rejected: the values in one message need more memory than the limit of 32 MiB");
         assertThat(account(MemoryUse.SYNC_MESSAGES).usedBytes()).isZero();
     }
 
@@ -64,7 +65,9 @@ class ParsedMessagesTest {
         subscribe("bikes");
         assertThat(lab.errors()).isEmpty();
         subscribe("boats");
-        assertThat(lab.errors().getFirst()).startsWith("LIMIT SUBS was rejected").contains("the limit of 8 MiB");
+        assertThat(lab.errors().getFirst())
+                .startsWith("LIMIT SUBS was rejected")
+                .contains("the limit of 8 MiB");
 
         device.die(false);
         lab.run(120_000);

@@ -17,7 +17,6 @@ final class RemoteCodec {
     /** The memory of a request's arguments. A megabyte of ids takes a third of this. */
     private static final int PARSED_REQUEST_BYTES_MAX = 32 << 20;
 
-
     private static final int ASK = 1;
     private static final int CANCEL = 2;
     private static final int PART = 3;

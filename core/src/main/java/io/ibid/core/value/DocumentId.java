@@ -75,7 +75,8 @@ public final class DocumentId implements Comparable<DocumentId> {
         int head = length == 0 ? -1 : canonical[0] & 0xff;
         // Nearly all ids are strings, and a short one has its length in its first byte.
         boolean isShortText = length <= 24 && head == (CborWriter.TEXT << 5 | (length - 1)) && length > 0;
-        Value value = isShortText ? new Value.Text(Utf8.decode(canonical, 1, length - 1)) : Cbor.decode(canonical, budget);
+        Value value =
+                isShortText ? new Value.Text(Utf8.decode(canonical, 1, length - 1)) : Cbor.decode(canonical, budget);
         return decoded(value, problem(length), canonical);
     }
 

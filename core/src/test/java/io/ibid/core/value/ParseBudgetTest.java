@@ -62,10 +62,12 @@ class ParseBudgetTest {
         second.charge(ParseBudget.UNPOOLED_BYTES);
         assertThatThrownBy(() -> first.charge(1))
                 .isInstanceOfSatisfying(
-                        ParseLimitException.class, e -> assertThat(e.isTemporary()).isFalse());
+                        ParseLimitException.class,
+                        e -> assertThat(e.isTemporary()).isFalse());
         assertThatThrownBy(() -> second.charge(MIB))
                 .isInstanceOfSatisfying(
-                        ParseLimitException.class, e -> assertThat(e.isTemporary()).isTrue());
+                        ParseLimitException.class,
+                        e -> assertThat(e.isTemporary()).isTrue());
 
         first.close();
         second.charge(MIB);

@@ -92,7 +92,8 @@ public record DatabaseLimits(Value.Struct fields) {
             case LIVE_QUERIES -> number(LIVE_QUERIES, Long.MAX_VALUE);
             case CONNECTIONS,
                     WAITING_STATEMENTS,
-                    BODY_MEMORY, PARSED_MEMORY,
+                    BODY_MEMORY,
+                    PARSED_MEMORY,
                     LARGE_RESULTS,
                     ATTACHMENT_STREAMS,
                     TRANSFERS,

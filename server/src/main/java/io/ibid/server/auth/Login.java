@@ -146,7 +146,8 @@ public final class Login {
                 Login::invalidBody,
                 InputStream::readAllBytes);
         try {
-            if (Json.parse(body, ParseBudget.upTo("the body", 4 * LOGIN_REQUEST_BYTES.value())) instanceof Value.Struct object) {
+            if (Json.parse(body, ParseBudget.upTo("the body", 4 * LOGIN_REQUEST_BYTES.value()))
+                    instanceof Value.Struct object) {
                 return object;
             }
             throw invalidBody().refusal();

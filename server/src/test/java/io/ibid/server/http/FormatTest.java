@@ -24,7 +24,8 @@ class FormatTest {
                 assertThat(piece.length).isLessThan(HTTP_IDS_PIECE_BYTES.intValue() + 100);
                 body.bytes(piece);
             });
-            assertThat(((Value.Struct) format.parse(body.toByteArray(), ParseBudget.unlimited())).get("mutatedDocumentIds"))
+            assertThat(((Value.Struct) format.parse(body.toByteArray(), ParseBudget.unlimited()))
+                            .get("mutatedDocumentIds"))
                     .isEqualTo(new Value.Array(ids));
         }
     }

@@ -80,7 +80,10 @@ public final class Calls {
     /** Decodes arguments that a page has encoded. */
     public static Value.Struct decode(byte[] arguments) {
         try {
-            return Cbor.decodeAny(arguments, ParseBudget.upTo("one call", PARSED_BYTES_MAX)) instanceof Value.Struct struct ? struct : Value.Struct.EMPTY;
+            return Cbor.decodeAny(arguments, ParseBudget.upTo("one call", PARSED_BYTES_MAX))
+                            instanceof Value.Struct struct
+                    ? struct
+                    : Value.Struct.EMPTY;
         } catch (MalformedException e) {
             throw new IbidException(ErrorCode.VALIDATION, "Invalid arguments: " + e.getMessage(), e);
         }

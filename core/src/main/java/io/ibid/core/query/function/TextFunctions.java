@@ -35,7 +35,11 @@ final class TextFunctions {
                 Function.strict(
                         "ends_with", 2, 2, (a, in) -> pair("ends_with", a, in, (s, t) -> Value.of(s.endsWith(t)))),
                 Function.strict("pos", 2, 2, (a, in) -> pair("pos", a, in, TextFunctions::position)),
-                Function.strict("split", 2, 2, (a, in) -> pair("split", a, in, (text, delimiter) -> split(text, delimiter, in.parseBudget()))),
+                Function.strict(
+                        "split",
+                        2,
+                        2,
+                        (a, in) -> pair("split", a, in, (text, delimiter) -> split(text, delimiter, in.parseBudget()))),
                 Function.strict("char_length", 1, 1, (a, in) -> charLength("char_length", a, in)),
                 Function.strict("character_length", 1, 1, (a, in) -> charLength("character_length", a, in)),
                 Function.strict(

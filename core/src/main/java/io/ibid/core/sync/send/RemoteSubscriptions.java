@@ -51,7 +51,9 @@ final class RemoteSubscriptions {
     RemoteSubscriptions(SendContext context, QueryCache queryCache, RoutingFields routing) {
         this.context = context;
         this.budget = ParseBudget.ofShare(
-                "the subscriptions", context.env().memory().of(MemoryUse.REMOTE_SUBSCRIPTIONS), 2 * SyncThreshold.ALL_SUBSCRIPTIONS_BYTES.value());
+                "the subscriptions",
+                context.env().memory().of(MemoryUse.REMOTE_SUBSCRIPTIONS),
+                2 * SyncThreshold.ALL_SUBSCRIPTIONS_BYTES.value());
         this.routing = routing;
         this.queryCache = queryCache;
     }

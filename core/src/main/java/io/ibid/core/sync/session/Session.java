@@ -117,7 +117,8 @@ public final class Session implements Link.Handler, SessionContext {
         this.link = link;
         this.terms = terms;
         this.sideChannels = new ChannelMultiplexer(host, owner.sideChannels());
-        this.parsed = ParseBudget.ofShare("one message", host.env().memory().of(MemoryUse.SYNC_MESSAGES), 2 * SyncThreshold.ENTRY_BYTES.value());
+        this.parsed = ParseBudget.ofShare(
+                "one message", host.env().memory().of(MemoryUse.SYNC_MESSAGES), 2 * SyncThreshold.ENTRY_BYTES.value());
         this.in = new FrameReader(parsed);
         this.handshake = new Handshake(host, link);
         this.out = new FrameWriter(handshake.hlc());

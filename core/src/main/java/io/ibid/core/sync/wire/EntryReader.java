@@ -154,7 +154,7 @@ final class EntryReader {
     /** The path of a slot or an epoch. Staging spells it out, even if the wire has only its number. */
     private Path path(ByteReader in) {
         Path path = dictionaries.path(in);
-        budget.charge(ITEM_BYTES + (long) path.chars());
+        budget.charge(ITEM_BYTES + path.chars());
         return path;
     }
 
