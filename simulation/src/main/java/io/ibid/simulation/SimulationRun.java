@@ -186,7 +186,8 @@ public final class SimulationRun implements Cluster {
         }
         this.judgement = new ClusterOracle(plan.conditions(), oracle, peers);
         this.faults = new Faults(this, plan.traffic(), random.split());
-        this.turnover = new SubscriptionChanges(this, plan.population(), plan.traffic(), guarantees, random.split());
+        this.turnover = new SubscriptionChanges(
+                this, plan.population(), plan.traffic(), guarantees, plan.isOrdered(), random.split());
         this.shop = plan.isShop() ? openShop() : null;
         this.roaming = plan.hasRadios() ? new Roaming(this, devices(), random.split()) : null;
         if (plan.isStormy()) {
@@ -302,6 +303,8 @@ public final class SimulationRun implements Cluster {
             watching.forEach(ObserverOracle::settled);
             if (shop != null) {
                 closeShop(shop);
+            } else if (schedule == null && turnover.openScopes()) {
+                settleAgain();
             }
         } catch (Violation found) {
             violation = found;
@@ -325,9 +328,19 @@ public final class SimulationRun implements Cluster {
                 violation);
     }
 
+    /** The last scope or login has stopped withholding documents, and peers must agree on those too. */
+    private void settleAgain() {
+        runUntilQuiet();
+        secrets.check();
+        judgement.settled(plan.traffic().collections());
+    }
+
     private void closeShop(Shop open) {
         open.day.deliverLeftovers();
         open.oracle.requireAllDelivered();
+        if (open.day.grantAllRights()) {
+            settleAgain();
+        }
         if (plan.endsWithBacklog()) {
             new Backlog(this, random.split()).deliver();
         }
@@ -608,7 +621,7 @@ public final class SimulationRun implements Cluster {
         if (roaming != null) {
             roaming.settle();
         }
-        turnover.openScopes(shop != null);
+        turnover.calm(shop != null);
         for (SimulatedPeer peer : peers) {
             if (peer.disk().isRefusing()) {
                 peer.die(false);

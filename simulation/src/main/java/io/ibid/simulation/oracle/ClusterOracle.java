@@ -8,7 +8,6 @@ import io.ibid.core.store.read.SystemCollection;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.progress.ResumeToken;
-import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Machine;
@@ -21,7 +20,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** What is looked at in several peers at once: after every start, and when all have become quiet. */
 public final class ClusterOracle {
@@ -42,8 +40,6 @@ public final class ClusterOracle {
     private final Conditions conditions;
     private final Oracle oracle;
     private final List<SimulatedPeer> peers;
-
-    private final TreeMap<SimulatedQuery, QueryKey> keys = new TreeMap<>();
 
     public ClusterOracle(Conditions conditions, Oracle oracle, List<SimulatedPeer> peers) {
         this.conditions = conditions;
@@ -69,7 +65,7 @@ public final class ClusterOracle {
         Integer other = oracle.ownerOf(sender);
         if (stored != null && other != null) {
             ResumeToken token = ResumeToken.decode(stored.bytes());
-            SortedSet<SimulatedQuery> complete = queriesAmong(peer, token.complete());
+            SortedSet<SimulatedQuery> complete = oracle.guarantees().queriesAmong(peer, token.complete());
             oracle.has("I6", peer, state, other, token.commit(), complete);
         }
     }
@@ -89,18 +85,9 @@ public final class ClusterOracle {
             oracle.guarantees()
                     .supplied(
                             peer,
-                            queriesAmong(peer, token.complete()),
-                            partial == null ? Set.of() : queriesAmong(peer, partial.queries()));
+                            oracle.guarantees().queriesAmong(peer, token.complete()),
+                            partial == null ? Set.of() : oracle.guarantees().queriesAmong(peer, partial.queries()));
         }
-    }
-
-    private SortedSet<SimulatedQuery> queriesAmong(int peer, Set<QueryKey> among) {
-        SortedSet<SimulatedQuery> queries = new TreeSet<>(oracle.guarantees().subscribed(peer));
-        if (!among.contains(QueryKey.EVERYTHING)) {
-            queries.removeIf(
-                    query -> !among.contains(keys.computeIfAbsent(query, it -> QueryKey.of(it.subscription()))));
-        }
-        return queries;
     }
 
     /** What a process believes that a peer has, as users read it. */

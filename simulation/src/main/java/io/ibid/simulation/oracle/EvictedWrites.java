@@ -9,7 +9,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -17,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 final class EvictedWrites {
     private final Guarantees guarantees;
     private final Shares shares;
-    private final Map<Integer, TreeSet<DocumentKey>> evictedByPeer = new TreeMap<>();
+    /** By peer and document: the commit of its first eviction. */
+    private final Map<Integer, TreeMap<DocumentKey, Long>> evictedByPeer = new TreeMap<>();
 
     /** By document and peer: all events that the peer has ever shown. */
     private final Map<DocumentKey, TreeMap<Integer, VersionVector>> everShown = new TreeMap<>();
@@ -30,8 +30,8 @@ final class EvictedWrites {
         this.guarantees = guarantees;
     }
 
-    void evicted(int peer, DocumentKey key) {
-        evictedByPeer.computeIfAbsent(peer, first -> new TreeSet<>()).add(key);
+    void evicted(int peer, DocumentKey key, long commit) {
+        evictedByPeer.computeIfAbsent(peer, first -> new TreeMap<>()).putIfAbsent(key, commit);
     }
 
     void shown(int peer, DocumentKey key, VersionVector vv) {
@@ -52,8 +52,11 @@ final class EvictedWrites {
      * @param hasServer whether it is connected to a server, which must have released all its retained copies
      */
     void requireKept(int device, Published state, boolean hasServer, Function<DocumentKey, List<Written>> writes) {
-        for (DocumentKey key : evictedByPeer.getOrDefault(device, new TreeSet<>())) {
-            if (!shares.count("I15", !restored.get(device) && guarantees.isUnhindered(key))) {
+        for (Map.Entry<DocumentKey, Long> eviction :
+                evictedByPeer.getOrDefault(device, new TreeMap<>()).entrySet()) {
+            DocumentKey key = eviction.getKey();
+            boolean isScoped = guarantees.restrictions().isScopedSince(device, key.collection(), eviction.getValue());
+            if (!shares.count("I15", !restored.get(device) && !isScoped && guarantees.isUnhindered(key))) {
                 continue;
             }
             Record copy = state.retained().get(key);

@@ -2,10 +2,11 @@ package io.ibid.simulation.oracle;
 
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
-import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.sync.progress.ResumeToken;
+import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.population.Population;
 import io.ibid.simulation.population.Rights;
@@ -31,8 +32,8 @@ import org.jspecify.annotations.Nullable;
  * beginning too, or the peers form a tree in which nobody wants or writes what the peer above does not want. Everywhere else only
  * agreement in the end is guaranteed, between neighbours.
  *
- * <p>A collection whose scope was ever restricted is left out of the order. Evictions and restores exempt single peers for a while: see
- * {@link Gaps}. A first backfill may be overtaken by a subscription that is made while it runs: then it counts as the later one.
+ * <p>Evictions, restores, sync scopes and logins exempt single peers for a while: see {@link Gaps} and {@link Restrictions}.
+ * A first backfill may be overtaken by a subscription that is made while it runs: then it counts as the later one.
  */
 public final class Guarantees {
     private final Population population;
@@ -48,8 +49,8 @@ public final class Guarantees {
     private final TreeSet<DocumentKey> deleted = new TreeSet<>();
     private final TreeSet<DocumentKey> outlived = new TreeSet<>();
     private final TreeSet<DocumentKey> locked = new TreeSet<>();
-    /** By collection: the peers that have ever restricted its scope. */
-    private final TreeMap<String, BitSet> scoped = new TreeMap<>();
+    private final Restrictions restrictions;
+    private final TreeMap<SimulatedQuery, QueryKey> keys = new TreeMap<>();
 
     private final TreeSet<String> blind = new TreeSet<>();
     /** By peer: the documents of which it has lost a version with a restore. */
@@ -68,6 +69,7 @@ public final class Guarantees {
 
     public Guarantees(Population population) {
         this.population = population;
+        this.restrictions = new Restrictions(population.servers());
         for (SortedSet<SimulatedQuery> queries : population.queries()) {
             always.add(new TreeSet<>(queries));
             subscribed.add(new TreeSet<>(queries));
@@ -121,17 +123,14 @@ public final class Guarantees {
 
     public void restricted(int peer, SyncScopes to) {
         scopes.set(peer, to);
-        to.byCollection().forEach((collection, scope) -> {
-            if (scope != SyncScope.ALL_PEERS) {
-                scoped.computeIfAbsent(collection, first -> new BitSet()).set(peer);
-            }
-        });
+        restrictions.setScopes(peer, to);
     }
 
     void loggedIn(int peer, User user) {
         List<User> before = users.computeIfAbsent(peer, first -> new ArrayList<>());
         before.remove(user);
         before.add(user);
+        restrictions.setRights(peer, user.rights());
     }
 
     /** The peer's present user, or the last one after a logout. */
@@ -141,11 +140,6 @@ public final class Guarantees {
 
     boolean hasLogins() {
         return !users.isEmpty();
-    }
-
-    /** Whether the present logins let the sender hand the document over, and the receiver read it. */
-    boolean mayPass(int sender, int receiver, DocumentKey key) {
-        return user(sender).rights().mayWrite(key) && user(receiver).rights().mayRead(key);
     }
 
     private boolean hasEverLacked(int peer, Predicate<Rights> right) {
@@ -164,11 +158,6 @@ public final class Guarantees {
         return hasEverLacked(peer, rights -> rights.mayRead(key))
                 || (users.containsKey(peer)
                         && users.get(peer).stream().map(User::name).distinct().count() > 1);
-    }
-
-    boolean wasScoped(int peer, String collection) {
-        BitSet restricting = scoped.get(collection);
-        return restricting != null && restricting.get(peer);
     }
 
     /** Some peer has lost a version, by an eviction or a restore. */
@@ -243,10 +232,9 @@ public final class Guarantees {
                         queries.equals(always.getFirst()) && queries.stream().allMatch(SimulatedQuery::isWhole));
         return isTimeKept
                 && !hasGoneBack
-                && users.isEmpty()
                 && locked.isEmpty()
                 && outlived.isEmpty()
-                && scoped.isEmpty()
+                && restrictions.isEmpty()
                 && untraced.isEmpty()
                 && overtaken.isEmpty()
                 && subscribed.stream().flatMap(Collection::stream).noneMatch(SimulatedQuery::isMutable)
@@ -266,6 +254,32 @@ public final class Guarantees {
     }
 
     // ---- what is guaranteed
+
+    Restrictions restrictions() {
+        return restrictions;
+    }
+
+    /** The peer's present subscriptions that a resume token names. */
+    SortedSet<SimulatedQuery> queriesAmong(int peer, Set<QueryKey> among) {
+        SortedSet<SimulatedQuery> queries = new TreeSet<>(subscribed(peer));
+        if (!among.contains(QueryKey.EVERYTHING)) {
+            queries.removeIf(
+                    query -> !among.contains(keys.computeIfAbsent(query, it -> QueryKey.of(it.subscription()))));
+        }
+        return queries;
+    }
+
+    /**
+     * Whether a scope or a login may have kept the document out of the sender's units up to this token. What a restriction has withheld follows
+     * in a backfill, so the token counts only for the subscriptions that it calls complete.
+     */
+    boolean mayBeWithheld(int sender, int receiver, DocumentKey key, ResumeToken token) {
+        Set<SimulatedQuery> complete = queriesAmong(receiver, token.complete());
+        boolean isComplete = always(receiver).stream()
+                .filter(query -> query.collection().equals(key.collection()))
+                .allMatch(complete::contains);
+        return restrictions.mayWithhold(sender, receiver, key, isComplete ? token.commit() : 0);
+    }
 
     /** The subscriptions that the peer has had from the start. */
     SortedSet<SimulatedQuery> always(int peer) {
@@ -300,15 +314,12 @@ public final class Guarantees {
     boolean isPromised(
             int sender,
             int receiver,
+            long commit,
             SortedSet<SimulatedQuery> queries,
             DocumentKey key,
             Value kind,
             @Nullable Record own) {
-        if (wasScoped(sender, key.collection())
-                || hasEverLacked(sender, rights -> rights.mayWrite(key))
-                || hasEverLacked(receiver, rights -> rights.mayRead(key))
-                || locked.contains(key)
-                || outlived.contains(key)) {
+        if (restrictions.mayWithhold(sender, receiver, key, commit) || !isUnhindered(key)) {
             return false;
         }
         return isIn(queries, key)
@@ -327,12 +338,9 @@ public final class Guarantees {
                         held + " " + SimulatedQuery.kindOf(own.document().slots()));
     }
 
-    /** Whether no scope or permission has ever kept the document from anybody, and nobody may have purged its tombstone. */
+    /** Whether no scenario has locked the document, and nobody may have purged its tombstone. */
     boolean isUnhindered(DocumentKey key) {
-        return !scoped.containsKey(key.collection())
-                && !locked.contains(key)
-                && !outlived.contains(key)
-                && !wasRestricted(key);
+        return !locked.contains(key) && !outlived.contains(key);
     }
 
     private boolean isOvertaken(DocumentKey key) {
@@ -372,23 +380,32 @@ public final class Guarantees {
                 && isKnownToSender(peer, record);
     }
 
-    /** Whether in the end the peer has all of the document that its neighbour has. */
-    boolean isOwed(int sender, int receiver, DocumentKey key) {
-        return !locked.contains(key)
-                && isOpen(sender, receiver, key.collection())
-                && isIn(subscribed.get(receiver), key);
+    /**
+     * Whether the receiver's subscriptions select the document now. By kind, the receiver's own version decides if there is one: a document that
+     * no longer matches there is left as it is.
+     */
+    boolean wants(int receiver, Record has, @Nullable Record gets) {
+        return isSelectedByTenant(receiver, has) || isSelected(subscribed(receiver), gets == null ? has : gets);
+    }
+
+    private boolean isSelectedByTenant(int peer, Record has) {
+        return isIn(subscribed(peer), has.key())
+                || subscribed(peer).stream().anyMatch(query -> query.selectsByTenant(has));
     }
 
     /**
-     * Likewise, because of what the document is now. A receiver whose scope or login withholds its own writes may select a document by one of them,
-     * which no sender knows.
+     * Whether the receiver must end with the sender's version of a document that it {@link #wants}. A receiver whose scope or login withholds its
+     * own writes may select a document by the kind that one of them has set, which no sender knows.
      */
-    boolean isOwedWhileSelected(int sender, int receiver, Record record) {
-        String collection = record.key().collection();
-        return isOpen(sender, receiver, collection)
-                && isOpen(receiver, sender, collection)
-                && user(receiver).rights().mayWrite(record.key())
-                && isSelected(subscribed.get(receiver), record);
+    boolean isOwed(int sender, int receiver, Record has) {
+        DocumentKey key = has.key();
+        boolean mayPass = !locked.contains(key)
+                && isOpen(sender, receiver, key.collection())
+                && user(sender).rights().mayWrite(key);
+        return mayPass
+                && (isSelectedByTenant(receiver, has)
+                        || (isOpen(receiver, sender, key.collection())
+                                && user(receiver).rights().mayWrite(key)));
     }
 
     /** Whether the sender's scope lets the collection pass to the receiver now. */

@@ -131,6 +131,7 @@ public final class Oracle {
         TreeMap<DocumentKey, Dot> dots = new TreeMap<>();
         TreeMap<DocumentKey, VersionVector> known = new TreeMap<>();
         TreeSet<DocumentKey> deleted = new TreeSet<>();
+        guarantees.restrictions().reached(peer, head.commitId() + 1);
         for (Change.DocumentChange document : change.documents()) {
             if (!isWatched(document.key())) {
                 continue;
@@ -139,7 +140,7 @@ public final class Oracle {
                 case Change.Release release -> throw new AssertionError("no transaction releases " + release.key());
                 case Change.Evict evict -> {
                     shown(peer).evicted.merge(evict.key(), head.vv(evict.key()), VersionVector::join);
-                    evictedWrites.evicted(peer, evict.key());
+                    evictedWrites.evicted(peer, evict.key(), head.commitId() + 1);
                 }
                 case Change.Write write -> {
                     VersionVector before = knownToWriter(head, write);
@@ -253,6 +254,7 @@ public final class Oracle {
     public void published(int peer, Commit commit) {
         Published state = commit.after();
         Shown shown = shown(peer);
+        guarantees.restrictions().reached(peer, commit.id());
         List<Written> fresh = new ArrayList<>();
         for (Touch touch : commit.touched()) {
             if (!isWatched(touch.key())) {
@@ -275,14 +277,15 @@ public final class Oracle {
         }
         StoreId origin = commit.origin();
         if (origin != null) {
-            inheritGaps(shown, state, origin);
+            inheritGaps(peer, state, origin);
         }
         for (Touch touch : commit.touched()) {
             if (isWatched(touch.key())) {
                 closeGapIfBack(shown, touch.key(), commit.id());
                 if (!touch.evicted()) {
-                    shares.count("I2", isInOrder(peer, touch.key(), state.record(touch.key())));
-                    shares.count("I3", isInOrder(peer, touch.key(), null));
+                    boolean isFree = !guarantees.restrictions().appliesNow(touch.key());
+                    shares.count("I2", isFree && isInOrder(peer, touch.key(), state.record(touch.key())));
+                    shares.count("I3", isFree && isInOrder(peer, touch.key(), null));
                 }
             }
         }
@@ -301,10 +304,29 @@ public final class Oracle {
         shown.gaps.closeIfBack(key, shown.latest(key), shown.needs(key), commit);
     }
 
-    /** A unit lacks what its sender lacked when it cut the unit. Of a store that was replaced, any gap may have come. */
-    private void inheritGaps(Shown shown, Published state, StoreId sender) {
+    /**
+     * A unit lacks what its sender lacked when it cut the unit, and what a scope or a login has withheld. Of a store that was replaced, any gap
+     * may have come.
+     */
+    private void inheritGaps(int peer, Published state, StoreId sender) {
+        Shown shown = shown(peer);
         Integer owner = peerByStore.get(sender);
         inheritGaps(shown, owner == null ? everLost : shown(owner).gaps.openSince(position(state, sender)));
+        Restrictions restrictions = guarantees.restrictions();
+        if (restrictions.isEmpty()) {
+            return;
+        }
+        Token stored = state.token(sender);
+        shown.need.forEach((key, needs) -> {
+            if (!shown.gaps.isOpen(key)
+                    && !needs.isAtMost(shown.latest(key))
+                    && (owner == null || stored == null
+                            ? restrictions.hasApplied(key)
+                            : guarantees.mayBeWithheld(owner, peer, key, ResumeToken.decode(stored.bytes())))) {
+                shown.gaps.inherit(key);
+                everLost.add(key);
+            }
+        });
     }
 
     private static void inheritGaps(Shown shown, Collection<DocumentKey> keys) {
@@ -394,7 +416,7 @@ public final class Oracle {
         shown.evicted.clear();
         loseUnshownCopies(peer, state);
         List<Written> fresh = seeAll(peer, state);
-        state.tokens().keySet().forEach(sender -> inheritGaps(shown, state, sender));
+        state.tokens().keySet().forEach(sender -> inheritGaps(peer, state, sender));
         shown.gaps.openSince(state.commitId()).forEach(key -> closeGapIfBack(shown, key, state.commitId()));
         for (Written transaction : List.copyOf(written)) {
             if (transaction.origin() == peer
@@ -442,6 +464,7 @@ public final class Oracle {
 
     private List<Written> seeAll(int peer, Published state) {
         Shown shown = shown(peer);
+        guarantees.restrictions().opened(peer, state.commitId());
         List<Written> fresh = new ArrayList<>();
         // INITIAL documents belong to no transaction, and a crash may come between their commit and its publication.
         TreeSet<DocumentKey> keys = new TreeSet<>(truth.keySet());
@@ -495,7 +518,7 @@ public final class Oracle {
                             invariant,
                             !shown(receiver).gaps.isLost(key)
                                     && !evictedSince.contains(key)
-                                    && guarantees.isPromised(sender, receiver, queries, key, had.kind(), own));
+                                    && guarantees.isPromised(sender, receiver, commit, queries, key, had.kind(), own));
         };
         requireKept(
                 invariant,
@@ -573,16 +596,15 @@ public final class Oracle {
         });
     }
 
+    /** A document that a scope or a login still withholds is not counted: a random run lifts those in the end, and checks again. */
     private boolean isChecked(int sender, int receiver, Record has, Published state) {
         Record gets = state.record(has.key());
+        if (!guarantees.user(receiver).rights().mayRead(has.key()) || !guarantees.wants(receiver, has, gets)) {
+            return false;
+        }
         boolean mayBePurged = has.isTombstone() && guarantees.isOutlived(has.key()) && gets == null;
-        return guarantees.user(receiver).rights().mayRead(has.key())
-                && Guarantees.isWanted(
-                        guarantees.subscribed(receiver),
-                        has.key(),
-                        gets == null ? SimulatedQuery.kind(has) : Value.MISSING,
-                        gets)
-                && shares.count("I4", !mayBePurged && isOwed(sender, receiver, has, gets));
+        boolean isOwed = !mayBePurged && guarantees.isOwed(sender, receiver, has);
+        return (isOwed || !guarantees.restrictions().appliesNow(has.key())) && shares.count("I4", isOwed);
     }
 
     /**
@@ -604,13 +626,6 @@ public final class Oracle {
                     return Guarantees.isWanted(guarantees.subscribed(receiver), key, kind, own);
                 })
                 .toList();
-    }
-
-    /** By kind the receiver's own version decides: what no longer matches there is left as it is. */
-    private boolean isOwed(int sender, int receiver, Record has, @Nullable Record gets) {
-        return guarantees.mayPass(sender, receiver, has.key())
-                && (guarantees.isOwed(sender, receiver, has.key())
-                        || guarantees.isOwedWhileSelected(sender, receiver, gets == null ? has : gets));
     }
 
     private static String liveState(Document document) {

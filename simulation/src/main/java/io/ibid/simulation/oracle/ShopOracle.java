@@ -181,7 +181,7 @@ public final class ShopOracle {
                     continue;
                 }
                 if (peer != write.device()) {
-                    if (oracle.shares().count("I18", !guarantees.wasScoped(write.device(), write.key.collection()))
+                    if (oracle.shares().count("I18", !isScoped(write))
                             && !write.wasPermitted
                             && !cells(record.document().slots(), write.dot()).isEmpty()) {
                         throw new Violation(
@@ -274,9 +274,9 @@ public final class ShopOracle {
         for (DocumentKey key : oracle.documents()) {
             if (!user.rights().mayRead(key) && !authored.contains(new Authored(device, user.name(), key))) {
                 Record record = state.record(key);
-                if (oracle.shares().count("I18", !guarantees.wasScoped(device, key.collection()))
-                        && record != null
-                        && record.isVisible(false)) {
+                boolean isScoped = record != null
+                        && guarantees.restrictions().isScopedSince(device, key.collection(), record.commit());
+                if (oracle.shares().count("I18", !isScoped) && record != null && record.isVisible(false)) {
                     throw new Violation("I18", user + " sees " + Oracle.name(key) + " on peer " + device);
                 }
             }
@@ -292,7 +292,12 @@ public final class ShopOracle {
         return !write.isGivenUp
                 && !isDeletedUnseen(write)
                 && oracle.isAcknowledged(write.transaction)
-                && !guarantees.wasScoped(write.device(), write.key.collection());
+                && !isScoped(write);
+    }
+
+    /** Whether the device has restricted the collection's scope since the write. */
+    private boolean isScoped(Write write) {
+        return guarantees.restrictions().isScopedSince(write.device(), write.key.collection(), write.commit);
     }
 
     /** A server ignores the forbidden deletion of a document that never left its device, since nothing would remain of either. */

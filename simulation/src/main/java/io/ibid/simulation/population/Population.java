@@ -51,6 +51,13 @@ public record Population(
         return of(random, count, shape, spread, collections, tenants);
     }
 
+    /** One of the two kinds of network in which causal order is promised: equal subscriptions, or a tree in which they shrink. */
+    public static Population ordered(SplittableRandom random, int count, List<String> collections, int tenants) {
+        Topology shape = Topology.values()[random.nextInt(Topology.values().length)];
+        Spread spread = shape.isTree() && random.nextBoolean() ? Spread.SHRINKING : Spread.EQUAL;
+        return of(random, count, shape, spread, collections, tenants);
+    }
+
     public static Population of(
             SplittableRandom random, int count, Topology shape, Spread spread, List<String> collections, int tenants) {
         List<Integer> parents = shape.parents(random, count);

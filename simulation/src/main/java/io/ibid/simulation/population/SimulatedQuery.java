@@ -75,6 +75,16 @@ public record SimulatedQuery(String collection, int tenant, Form form) implement
         return isMutable() && collection.equals(key.collection()) && kind.equals(Value.of(tenant));
     }
 
+    /** Whether a query by the tenant's field selects the document as it is. A deletion may have taken that field away. */
+    public boolean selectsByTenant(Record record) {
+        if (form != Form.FIELD || !covers(record.key())) {
+            return false;
+        }
+        return record.isTombstone()
+                ? isTracedBy(record.hint())
+                : record.row().field(Path.of(TENANT_FIELD)).equals(Value.of(tenant));
+    }
+
     public static Value kind(Record record) {
         return record.row().field(KIND.path());
     }

@@ -47,6 +47,8 @@ public record RunPlan(
         PLAIN,
         /** While messages are in flight. */
         STORM,
+        /** A storm in a network that meets the conditions of causal order throughout. */
+        ORDERED,
         /** A storm with logins and attachments, on slow links that keep breaking. */
         SHOP,
         /** A storm among moving devices that choose their own links over radios. */
@@ -54,6 +56,8 @@ public record RunPlan(
     }
 
     private static final int CROWD = 100;
+    /** The share of ordered storms among those without logins and radios. */
+    private static final int ORDERED_PERCENT = 70;
 
     /** The time that the calm phase allows for reading and committing one page of a surplus offer. */
     private static final long OFFERED_PAGE_MS = 500;
@@ -112,11 +116,6 @@ public record RunPlan(
         return kept;
     }
 
-    /** The same run, in a {@code Storm}. */
-    RunPlan stormy() {
-        return as(Kind.STORM);
-    }
-
     private RunPlan as(Kind other) {
         return new RunPlan(seed, ablation, population, machine, traffic, stepsMax, absent, schedule, other, tuning);
     }
@@ -154,9 +153,13 @@ public record RunPlan(
         boolean isHectic = random.nextBoolean();
         int drawn = random.nextInt(2, isHectic ? 4 : 6);
         Traffic traffic = isHectic ? Traffic.hectic(random) : Traffic.sparse(random);
-        Population population =
-                Population.draw(random, peers > 0 ? peers : drawn, traffic.collections(), traffic.tenants());
-        return new RunPlan(seed, ablation, population, Machine.cramped(random), traffic).stormy();
+        int count = peers > 0 ? peers : drawn;
+        boolean isOrdered = new SplittableRandom(seed * 67 + 7).nextInt(100) < ORDERED_PERCENT;
+        Population population = isOrdered
+                ? Population.ordered(random, count, traffic.collections(), traffic.tenants())
+                : Population.draw(random, count, traffic.collections(), traffic.tenants());
+        return new RunPlan(seed, ablation, population, Machine.cramped(random), traffic)
+                .as(isOrdered ? Kind.ORDERED : Kind.STORM);
     }
 
     /** A server and a few devices with changing users. Half of these runs end with a {@link Backlog}. */
@@ -186,6 +189,10 @@ public record RunPlan(
 
     public boolean isStormy() {
         return kind != Kind.PLAIN;
+    }
+
+    public boolean isOrdered() {
+        return kind == Kind.ORDERED;
     }
 
     public boolean isShop() {

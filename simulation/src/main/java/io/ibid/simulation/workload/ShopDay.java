@@ -262,6 +262,16 @@ public final class ShopDay {
         }
     }
 
+    /** Every user who lacks a right gets all. Returns whether there was one. */
+    public boolean grantAllRights() {
+        List<SimulatedPeer> restricted = devices().stream()
+                .filter(device -> guarantees.user(device.number()).rights() != Rights.UNRESTRICTED)
+                .toList();
+        restricted.forEach(device ->
+                logIn(device, new User(guarantees.user(device.number()).name(), Rights.UNRESTRICTED), false));
+        return !restricted.isEmpty();
+    }
+
     private void await(Supplier<@Nullable Violation> pending) {
         long deadlineUs = cluster.time().nowUs() + DELIVERY_US;
         for (Violation violation = pending.get(); violation != null; violation = pending.get()) {

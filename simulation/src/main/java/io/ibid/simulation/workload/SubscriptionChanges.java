@@ -21,9 +21,17 @@ public final class SubscriptionChanges {
     private final Population population;
     private final Traffic traffic;
     private final Guarantees guarantees;
+    private final boolean keepsFirstQueries;
 
+    /** @param isOrdered whether causal order is to be promised throughout, so that no peer cancels what it has had from the start */
     public SubscriptionChanges(
-            Cluster cluster, Population population, Traffic traffic, Guarantees guarantees, SplittableRandom random) {
+            Cluster cluster,
+            Population population,
+            Traffic traffic,
+            Guarantees guarantees,
+            boolean isOrdered,
+            SplittableRandom random) {
+        this.keepsFirstQueries = isOrdered || population.isShrinking();
         this.cluster = cluster;
         this.random = random;
         this.population = population;
@@ -61,9 +69,9 @@ public final class SubscriptionChanges {
         }
     }
 
-    /** Where interests shrink from the root, what was wanted from the beginning is wanted for ever. */
+    /** Causal order rests on the subscriptions that a peer has had from the beginning. */
     private boolean isReliedOn(int peer, SimulatedQuery query) {
-        return population.isShrinking() && population.queries().get(peer).contains(query);
+        return keepsFirstQueries && population.queries().get(peer).contains(query);
     }
 
     private boolean isAllowed(int peer, SimulatedQuery query) {
@@ -90,11 +98,20 @@ public final class SubscriptionChanges {
         cluster.restrict(peer, new SyncScopes(changed));
     }
 
-    /** In most runs, and in every shop, all is open again in the end. */
-    public void openScopes(boolean isShop) {
+    /** In most runs, and in every shop, all is open again when the faults end. */
+    public void calm(boolean isShop) {
         if (isShop || random.nextInt(5) > 0) {
-            cluster.peers().forEach(peer -> cluster.restrict(peer, new SyncScopes(new TreeMap<>())));
+            openScopes();
         }
+    }
+
+    /** Returns whether any scope was restricted. */
+    public boolean openScopes() {
+        boolean wasRestricted = cluster.peers().stream()
+                .flatMap(peer -> guarantees.scopes(peer.number()).byCollection().values().stream())
+                .anyMatch(scope -> scope != SyncScope.ALL_PEERS);
+        cluster.peers().forEach(peer -> cluster.restrict(peer, new SyncScopes(new TreeMap<>())));
+        return wasRestricted;
     }
 
     private SimulatedPeer any() {
