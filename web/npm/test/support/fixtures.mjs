@@ -59,21 +59,21 @@ export async function writeFirstOrders() {
   await rows('DELETE FROM orders WHERE _id = 2');
 }
 
-/** A kill leaves these in the journal. */
-export async function writeLastOrders() {
+/** A kill leaves these in the journal. The photo is a file of its own only without a key, where it compresses; `folder-1` has an encrypted one. */
+export async function writeLastOrders(_, { key }) {
   await rows("UPDATE COLLECTION orders (n COUNTER) APPLY n INCREMENT BY 10 SET state = 'paid' WHERE _id = 1");
-  const photo = await ditto.store.newAttachment(new TextEncoder().encode('photo'.repeat(14_000)));
+  const photo = await ditto.store.newAttachment(new TextEncoder().encode('photo'.repeat(key ? 100 : 60_000)));
   await rows('UPDATE COLLECTION orders (photo ATTACHMENT) SET photo = :photo WHERE _id = 3', { photo });
 }
 
 export async function readOrders() {
   const [{ photo }] = await rows('SELECT photo FROM orders WHERE _id = 3');
+  const bytes = await (await ditto.store.fetchAttachment(photo)).data();
   return {
     ids: (await rows('SELECT _id FROM orders ORDER BY _id')).map(({ _id }) => _id),
     paid: await rows("SELECT * FROM orders WHERE state = 'paid'"),
     indexes: (await rows('SELECT * FROM system:indexes')).length,
-    hasPhoto:
-      new TextDecoder().decode(await (await ditto.store.fetchAttachment(photo)).data()) === 'photo'.repeat(14_000),
+    photo: [...new Uint8Array(await crypto.subtle.digest('SHA-256', bytes))].slice(0, 8),
     peerKey: ditto.presence.graph.localPeer.peerKey,
   };
 }
