@@ -1,16 +1,17 @@
 import { Authenticator } from './authenticator.ts';
 import { isFilledString, requireFunction } from './checks.ts';
 import { Client } from './client/client.ts';
+import { deleteDatabase } from './client/deletion.ts';
 import { checkedCopy, DittoConfig } from './config.ts';
 import { describeMachine } from './device.ts';
 import { keyBytes } from './encryption-key.ts';
 import { forwardEngineLog } from './engine-log.ts';
 import { DittoError, messageOf } from './errors.ts';
 import { loadEngine, platform, requireSupport } from './init.ts';
-import { Logger } from './logger.ts';
+import { Logger, logFailure } from './logger.ts';
 import type { Observer } from './observer.ts';
 import { Presence } from './presence.ts';
-import { VERSION } from './protocol.ts';
+import { type Start, VERSION } from './protocol.ts';
 import { SmallPeerInfo } from './small-peer-info.ts';
 import { DittoStorage } from './storage.ts';
 import { Store } from './store.ts';
@@ -18,15 +19,15 @@ import { Sync } from './sync.ts';
 import type { TransportConfig } from './transport-config.ts';
 import { type TransportConditionHandler, Transports } from './transports.ts';
 import { Waits } from './waits.ts';
-import type { OpenOptions } from './worker/wasm.ts';
+import type { DatabaseName, OpenOptions } from './worker/wasm.ts';
 
 const UUID = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/i;
 
 /** Keeps the constructor private in JavaScript too. */
 const OPENING = Symbol();
 
-/** The instances that are closing. A new instance of the same directory waits for them. */
-const closing = new Set<Ditto>();
+/** The closings and deletions in flight, with their directories. A later opening or deletion waits for them. */
+const endings = new Map<Promise<void>, string>();
 
 /** An open database. In a browser, all instances with the same directory share it, whichever tab they are in. */
 export class Ditto {
@@ -53,6 +54,21 @@ export class Ditto {
     const ditto = new Ditto(OPENING, config);
     ditto.#ready().catch((thrown) => Logger.error(`Opening the database failed: ${messageOf(thrown)}`));
     return ditto;
+  }
+
+  /**
+   * Deletes the database that {@link open} would open: its documents, including unsynced changes, its attachments, logins and device key. It needs
+   * no encryption key and no free space. Other peers keep their copies. Does nothing if there is no such database.
+   *
+   * In a browser, it first closes the instances of all tabs. In Node it fails with `store/persistence-directory-locked` while the database is open.
+   */
+  static async deleteStore(config: DittoConfig): Promise<void> {
+    requireSupport();
+    const name = nameOf(checkedCopy(config));
+    await noteEnding(
+      name.directory,
+      engineFor(name.directory).then((wasm) => deleteDatabase(platform, name, wasm)),
+    );
   }
 
   /** A frozen copy of the configuration. */
@@ -82,8 +98,7 @@ export class Ditto {
     this.config = checkedCopy(config);
     const options = openOptions(this.config);
     this.absolutePersistenceDirectory = options.directory;
-    const wasm = Promise.all([loadEngine(), closingOf(options.directory)]).then(([loaded]) => loaded);
-    const connection = new Client(platform, options, wasm);
+    const connection = new Client(platform, options, engineFor(options.directory));
     this.#connection = connection;
     // The store makes the first call, which restores the system parameters at a new leader.
     this.store = new Store(this, connection);
@@ -95,6 +110,7 @@ export class Ditto {
     this.#stopEngineLog = forwardEngineLog(connection);
     this.smallPeerInfo = new SmallPeerInfo(this, connection);
     this.presence = new Presence(this, connection);
+    connection.deleted.then(() => this.close()).catch(logFailure('Closing a deleted database'));
   }
 
   /** Frozen. Change it with {@link updateTransportConfig}. */
@@ -173,10 +189,7 @@ export class Ditto {
 
   /** Waits for the calls in flight, and ends this instance's observers and subscriptions. Other tabs continue. */
   close(): Promise<void> {
-    if (!this.#closing) {
-      this.#closing = this.#close().finally(() => closing.delete(this));
-      closing.add(this);
-    }
+    this.#closing ??= noteEnding(this.absolutePersistenceDirectory, this.#close());
     return this.#closing;
   }
 
@@ -193,18 +206,30 @@ export class Ditto {
   }
 }
 
-function closingOf(directory: string): Promise<unknown> {
-  const previous = [...closing].filter((ditto) => ditto.absolutePersistenceDirectory === directory);
-  return Promise.allSettled(previous.map((ditto) => ditto.close()));
+function noteEnding(directory: string, work: Promise<void>): Promise<void> {
+  const ending = work.finally(() => endings.delete(ending));
+  endings.set(ending, directory);
+  return ending;
+}
+
+/** Resolves when the engine is loaded, and the earlier closings and deletions in the directory have ended. */
+async function engineFor(directory: string): Promise<Start['wasm']> {
+  const earlier = [...endings.keys()].filter((ending) => endings.get(ending) === directory);
+  const [wasm] = await Promise.all([loadEngine(), Promise.allSettled(earlier)]);
+  return wasm;
+}
+
+function nameOf(config: DittoConfig): DatabaseName {
+  const databaseID = UUID.test(config.databaseID) ? config.databaseID.toLowerCase() : config.databaseID;
+  // The engine rejects an id with a slash, but only after the directory is created.
+  const directory = platform.resolve(config.persistenceDirectory ?? `ditto-${encodeURIComponent(databaseID)}`);
+  return { databaseID, directory };
 }
 
 function openOptions(config: DittoConfig): OpenOptions {
-  const databaseID = UUID.test(config.databaseID) ? config.databaseID.toLowerCase() : config.databaseID;
   return {
-    databaseID,
+    ...nameOf(config),
     connect: config.connect,
-    // The engine rejects an id with a slash, but only after the directory is created.
-    directory: platform.resolve(config.persistenceDirectory ?? `ditto-${encodeURIComponent(databaseID)}`),
     ...(config.encryptionKey != null && { encryptionKey: keyBytes(config.encryptionKey) }),
     systemParameters: config.systemParameters ?? {},
     platform: platform.name,

@@ -21,11 +21,12 @@ export interface Failure {
 
 /** The first message to a worker. */
 export interface Start {
+  task: 'open' | 'delete';
   version: string;
   client: string;
   /** A client starts a new worker, with a new id, after a crash or a freeze. */
   worker: string;
-  /** `OpenOptions` as CBOR. */
+  /** `OpenOptions` as CBOR, or for a deletion a `DatabaseName`. */
   options: Uint8Array;
   wasm: Uint8Array<ArrayBuffer> | WebAssembly.Module;
   /** The page ends a leading worker that shows another tab no progress for this long. */
@@ -83,6 +84,8 @@ export const names = {
   workerLock: (worker: string) => `ibid/worker/${worker}`,
   joinChannel: (leader: string) => `ibid/join/${leader}`,
   relayChannel: (leader: string, follower: string) => `ibid/relay/${leader}/${follower}`,
+  /** Carries the id of a database that is being deleted. */
+  deletionChannel: (directory: string) => `ibid/deletion/${directory}`,
   pageChannel: (worker: string) => `ibid/page/${worker}`,
 };
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { FIXTURES, readFixture, readOrders, writeFolder } from './support/fixtures.mjs';
 import { launch, runtimes, until } from './support/harness.mjs';
-import { close, hasNote, killDuringWrites, open, writeNote } from './support/storage.mjs';
+import { close, deleteStore, hasNote, killDuringWrites, open, writeNote } from './support/storage.mjs';
 
 const status = () => ditto.storage.status();
 
@@ -43,6 +43,23 @@ for (const name of runtimes) {
       }
     });
 
+    await t.test('deleteStore needs no key, and deletes no other database', async () => {
+      const directory = 'fixture';
+      await assert.rejects(tab.run(deleteStore, { directory, id: 'other' }), /holds the database "shop", not "other"/);
+      const other = name === 'node' ? tab : await runtime.tab();
+      await other.run(open, { directory, key: 1 });
+      assert.ok(await other.run(hasNote));
+      if (name === 'node') {
+        await assert.rejects(tab.run(deleteStore, { directory }), { code: 'store/persistence-directory-locked' });
+        await other.run(close);
+      }
+      await tab.run(deleteStore, { directory });
+      assert.ok(await other.run(() => ditto.isClosed));
+      await tab.run(open, { directory });
+      assert.deepEqual(await tab.run(async () => [await count(), await rows('SELECT * FROM system:losses')]), [0, []]);
+      await tab.run(close);
+    });
+
     if (name === 'node') await testFolders(t, runtime, tab);
     if (name === 'chromium') await testMemory(t, runtime);
   });
@@ -66,6 +83,7 @@ async function testFolders(t, runtime, tab) {
     mkdirSync(path('jvm'));
     writeFileSync(path('jvm/ibid_format'), 'ibid directory 2, sorted-files\nshop\n');
     await assert.rejects(tab.run(open, { directory: 'jvm' }), { code: 'store/format', message: /sorted-files/ });
+    await assert.rejects(tab.run(deleteStore, { directory: 'jvm' }), { code: 'store/format' });
     assert.deepEqual(readdirSync(path('jvm')), ['ibid_format']);
   });
 

@@ -161,4 +161,10 @@ export const browser: Platform = {
     globalThis.document?.addEventListener('freeze', suspend, { signal });
     globalThis.document?.addEventListener('resume', resume, { signal });
   },
+
+  observeDeletion({ directory, databaseID }, onDeletion, signal) {
+    const notices = new BroadcastChannel(names.deletionChannel(directory));
+    notices.onmessage = ({ data }) => data === databaseID && onDeletion();
+    signal.addEventListener('abort', () => notices.close());
+  },
 };

@@ -32,6 +32,8 @@ export class Client implements Connection {
   readonly #wasm: Promise<Start['wasm']>;
   readonly #calls = new PendingCalls(() => this.#onCallsChanged());
   readonly #lifecycle = new AbortController();
+  readonly #running = new AbortController();
+  readonly #deleted = Promise.withResolvers<DittoError>();
   readonly #opened = Promise.withResolvers<void>();
   readonly #ended = Promise.withResolvers<void>();
   #phase: Phase = { name: 'starting' };
@@ -47,7 +49,13 @@ export class Client implements Connection {
     this.#platform = platform;
     this.#directory = options.directory;
     this.#options = encode(options);
-    this.#wasm = wasm;
+    // A deletion that this page began earlier has ended by then, and does not concern this instance.
+    this.#wasm = wasm.then((loaded) => {
+      if (this.#phase.name !== 'ended') {
+        platform.observeDeletion?.(options, () => this.#onDeletion(), this.#running.signal);
+      }
+      return loaded;
+    });
     platform.observeLifecycle?.(
       () => this.#suspend(),
       () => this.#resume(),
@@ -56,9 +64,15 @@ export class Client implements Connection {
     this.#startAfter();
   }
 
+  /** Resolves if a tab deletes the database, which ends this connection. */
+  get deleted(): Promise<DittoError> {
+    return this.#deleted.promise;
+  }
+
   /** Waits until the database is open, and then for the events that fill the instance's getters. */
   async ready(...firstEvents: Promise<unknown>[]): Promise<void> {
-    await Promise.all([this.#opened.promise, ...firstEvents]);
+    const deletion = this.deleted.then((error) => Promise.reject(error));
+    await Promise.race([Promise.all([this.#opened.promise, ...firstEvents]), deletion]);
     this.#isReady = true;
     this.#onCallsChanged();
   }
@@ -121,7 +135,8 @@ export class Client implements Connection {
         return;
       }
       const id = randomId();
-      const start = {
+      const start: Start = {
+        task: 'open',
         version: VERSION,
         client: this.#id,
         worker: id,
@@ -184,6 +199,16 @@ export class Client implements Connection {
   #onRejected(error: DittoError): void {
     this.#beginOutage(error);
     this.#restart();
+  }
+
+  #onDeletion(): void {
+    const error = new DittoError('store/closed', `The database in ${this.#directory} was closed by Ditto.deleteStore`);
+    Logger.warning(error.message);
+    this.#outage = error;
+    this.#end();
+    this.#calls.failAwaitedWatches(error);
+    this.#calls.failRequests(error);
+    this.#deleted.resolve(error);
   }
 
   #onCrash(cause: string, isOwnWorker: boolean): void {
@@ -261,6 +286,7 @@ export class Client implements Connection {
   #end(error?: DittoError): void {
     if (this.#phase.name !== 'ended') {
       this.#lifecycle.abort();
+      this.#running.abort();
       this.#terminate().then(() => (error ? this.#ended.reject(error) : this.#ended.resolve()));
       this.#phase = { name: 'ended' };
     }

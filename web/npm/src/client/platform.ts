@@ -1,4 +1,5 @@
 import type { Start, ToPage, ToWorker } from '../protocol.ts';
+import type { DatabaseName } from '../worker/wasm.ts';
 
 export interface WorkerHandle {
   post(message: ToWorker): void;
@@ -22,6 +23,8 @@ export interface Platform {
   startWorker(start: Start, receive: (message: ToPage) => void): WorkerHandle;
   /** Reports when the browser stops running the page and when it goes on, until the signal aborts. */
   observeLifecycle?(suspend: () => void, resume: () => void, signal: AbortSignal): void;
+  /** Reports when any tab deletes the database, until the signal aborts. */
+  observeDeletion?(name: DatabaseName, onDeletion: () => void, signal: AbortSignal): void;
 }
 
 /** A module with a struct type and a `try_table`. The engine needs both: garbage collection, and the final form of exceptions, which came later. */

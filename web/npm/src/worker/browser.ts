@@ -3,7 +3,8 @@
 import { decode } from '../cbor.ts';
 import { messageOf } from '../errors.ts';
 import { names, type Start, type ToPage, type ToWorker, VERSION } from '../protocol.ts';
-import { openDisk, opfsRoot } from './disk-browser.ts';
+import { runDeletion, withTabsClosed } from './deletion.ts';
+import { deleteDisk, openDisk, opfsRoot } from './disk-browser.ts';
 import { announce, campaign, tryHold } from './election.ts';
 import { Leader } from './leader.ts';
 import { openNetwork } from './network-browser.ts';
@@ -43,6 +44,14 @@ function lead(start: Start): Leader {
 async function run(start: Start): Promise<void> {
   // A database in memory is not shared, or this tab would lose its writes when another closes. `openDisk` reports a failing OPFS.
   const hasFiles = await opfsRoot().then(Boolean, () => true);
+  if (start.task === 'delete') {
+    toPage(
+      await runDeletion(start, (name, erase) =>
+        withTabsClosed(name, hasFiles, () => deleteDisk(name.directory, erase)),
+      ),
+    );
+    return;
+  }
   const isShared = hasFiles && (await tryHold(names.workerLock(start.worker)).catch(() => false));
   toPage({ type: 'started', isShared });
   if (!isShared) {

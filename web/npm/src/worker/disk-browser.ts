@@ -1,7 +1,7 @@
-import { DittoError, messageOf } from '../errors.ts';
+import { DittoError } from '../errors.ts';
 import { browserCrypto } from './crypto-browser.ts';
 import { watchDeletion } from './deletion-watch.ts';
-import { closeAll, type Disk, FILE_NAMES, type Handle, HostFiles, isNoSpace, type Residence } from './files.ts';
+import { closeAll, type Disk, diskError, FILE_NAMES, type Handle, HostFiles, type Residence } from './files.ts';
 import { MemoryFile } from './memory-file.ts';
 
 /** The browser releases the handles of a dead worker a moment after its Web Lock. */
@@ -32,9 +32,7 @@ export async function openDisk(directory: string): Promise<Disk> {
     const parent = await root.getDirectoryHandle(PARENT, { create: true });
     const folder = await parent.getDirectoryHandle(folderName(directory), { create: true });
     const residence = await residenceOf(folder);
-    for (const name of FILE_NAMES) {
-      handles.push(await acquire((await folder.getFileHandle(name, { create: true })) as OpfsFile));
-    }
+    await openFiles(folder, handles);
     // An uncaught error ends this worker, and its successor creates a new database.
     const confirmExistence = watchDeletion(folder, FILE_NAMES[0], closed.signal, () => reportError(new Error(CLEARED)));
     return {
@@ -44,7 +42,35 @@ export async function openDisk(directory: string): Promise<Disk> {
     };
   } catch (error) {
     await close();
-    throw openingError(directory, error);
+    throw opfsError('open', directory, error);
+  }
+}
+
+/** Needs no free quota. */
+export async function deleteDisk(directory: string, erase: (files: HostFiles) => void): Promise<void> {
+  const handles: Handle[] = [];
+  try {
+    const parent = await (await opfsRoot())?.getDirectoryHandle(PARENT);
+    const folder = await parent?.getDirectoryHandle(folderName(directory));
+    if (!parent || !folder) return;
+    // Files that cannot be opened can still be removed, unless a tab holds them.
+    await openFiles(folder, handles).then(
+      () => erase(new HostFiles('opfs', directory, handles)),
+      (error) => isHeld(error) && Promise.reject(error),
+    );
+    closeAll(handles);
+    // Pages without a catalog would look like a damaged database, so they go first.
+    await Promise.allSettled([folder.removeEntry(FILE_NAMES[0])]);
+    await parent.removeEntry(folder.name, { recursive: true });
+  } catch (error) {
+    closeAll(handles);
+    if ((error as Error).name !== 'NotFoundError') throw opfsError('delete', directory, error);
+  }
+}
+
+async function openFiles(folder: FileSystemDirectoryHandle, handles: Handle[]): Promise<void> {
+  for (const name of FILE_NAMES) {
+    handles.push(await acquire((await folder.getFileHandle(name, { create: true })) as OpfsFile));
   }
 }
 
@@ -102,18 +128,11 @@ async function acquire(file: OpfsFile): Promise<Handle> {
   }
 }
 
-function openingError(directory: string, cause: unknown): DittoError {
-  const subject = `cannot open the database in ${directory}`;
-  if (isHeld(cause)) {
-    return new DittoError(
-      'store/persistence-directory-locked',
-      `${subject}: a tab that does not respond holds its files; close that tab, or restart the browser`,
-      { cause },
-    );
-  }
+function opfsError(action: 'open' | 'delete', directory: string, cause: unknown): DittoError {
+  if (!isHeld(cause)) return diskError(action, directory, cause);
   return new DittoError(
-    'store/backend',
-    `${subject}: ${isNoSpace(cause) ? 'the disk is full: ' : ''}${messageOf(cause)}`,
+    'store/persistence-directory-locked',
+    `cannot ${action} the database in ${directory}: a tab that does not respond holds its files; close that tab, or restart the browser`,
     { cause },
   );
 }

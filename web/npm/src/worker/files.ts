@@ -1,4 +1,4 @@
-import { messageOf } from '../errors.ts';
+import { DittoError, messageOf } from '../errors.ts';
 import type { HostCrypto } from './crypto.ts';
 import { noteProgress } from './progress.ts';
 
@@ -25,6 +25,8 @@ export interface Handle {
 
 /** Tells a folder from its copies, as Java's `Residence`. */
 export interface Residence {
+  /** Whether the folder has held a database before this opening, whatever its files hold now. */
+  wasMarked?: boolean;
   isAt(mark: string): boolean;
   mark(): string;
   settle(mark: string): void;
@@ -39,6 +41,18 @@ const NO_SPACE = ['QuotaExceededError', 'NS_ERROR_FILE_NO_DEVICE_SPACE', 'ENOSPC
 export function isNoSpace(error: unknown): boolean {
   const { name, code } = error as { name: string; code: string };
   return NO_SPACE.includes(name) || NO_SPACE.includes(code);
+}
+
+function describe(error: unknown): string {
+  return (isNoSpace(error) ? 'the disk is full: ' : '') + (messageOf(error) || String(error));
+}
+
+export function diskError(action: 'open' | 'delete', path: string, cause: unknown): DittoError {
+  if (cause instanceof DittoError) return cause;
+  const remedy = action === 'open' ? '; remove that cause, or start again with Ditto.deleteStore' : '';
+  return new DittoError('store/backend', `cannot ${action} the database in ${path}: ${describe(cause)}${remedy}`, {
+    cause,
+  });
 }
 
 /** The part `files` of the host, as Java's `JsFiles` calls it. A method that fails returns -1 or null, and sets `error`. */
@@ -91,6 +105,10 @@ export class HostFiles {
     return this.#status(() => this.#handle(file).flush());
   }
 
+  wasMarked(): boolean {
+    return this.#residence.wasMarked ?? false;
+  }
+
   isAt(mark: string): boolean {
     return this.#attempt(() => this.#residence.isAt(mark)) ?? false;
   }
@@ -129,7 +147,7 @@ export class HostFiles {
     try {
       return operation();
     } catch (error) {
-      this.error = (isNoSpace(error) ? 'the disk is full: ' : '') + (messageOf(error) || String(error));
+      this.error = describe(error);
       return null;
     }
   }

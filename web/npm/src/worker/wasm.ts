@@ -4,16 +4,19 @@ import type { DittoConfigConnect, SystemParameters } from '../config.ts';
 import type { Machine } from '../device.ts';
 import { DittoError, engineError, messageOf } from '../errors.ts';
 import type { Answer, Failure, Start } from '../protocol.ts';
-import type { Disk } from './files.ts';
+import type { Disk, HostFiles } from './files.ts';
 import { createLoop } from './loop.ts';
 import type { Network } from './network.ts';
 
-/** What the engine is opened with. It gets these as a CBOR struct. */
-export interface OpenOptions {
+export interface DatabaseName {
   databaseID: string;
-  connect: DittoConfigConnect;
   /** An absolute path in Node, and the name of the OPFS folder in a browser. */
   directory: string;
+}
+
+/** What the engine is opened with. It gets these as a CBOR struct. */
+export interface OpenOptions extends DatabaseName {
+  connect: DittoConfigConnect;
   encryptionKey?: Uint8Array;
   systemParameters: SystemParameters;
   platform: 'browser' | 'node';
@@ -23,6 +26,7 @@ export interface OpenOptions {
 /** The exports of `io.ibid.web.js.Main`. */
 interface Exports {
   open(host: object, options: Uint8Array): Uint8Array | null;
+  erase(files: HostFiles, databaseID: string): Uint8Array | null;
   call(client: string, id: number, method: string, args: Uint8Array): void;
   cancel(client: string, id: number): void;
   disconnect(client: string): void;
@@ -64,15 +68,24 @@ export async function openEngine(start: Start, parts: HostParts): Promise<Engine
         engine.onAnswer?.(client, { id, kind: KINDS[kind], body });
       },
     };
-    const failure = open(host, start.options);
-    if (failure) {
-      const { code, message } = decode<Failure>(failure);
-      throw engineError(code, message);
-    }
+    throwIfFailed(open(host, start.options));
     return engine;
   } catch (thrown) {
     await disk.close();
     throw thrown;
+  }
+}
+
+/** Returns the first step of a deletion, which empties the files atomically, unless they hold another database. */
+export async function loadEraser(wasm: Start['wasm'], databaseID: string): Promise<(files: HostFiles) => void> {
+  const { erase } = await instantiate(wasm);
+  return (files) => throwIfFailed(erase(files, databaseID));
+}
+
+function throwIfFailed(failure: Uint8Array | null): void {
+  if (failure) {
+    const { code, message } = decode<Failure>(failure);
+    throw engineError(code, message);
   }
 }
 

@@ -4,8 +4,9 @@ import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { launch, project, runtimes, temporaryFolder, until } from '../support/harness.mjs';
+import { browsers, launch, project, runtimes, temporaryFolder, until } from '../support/harness.mjs';
 import { close, hasNote, killDuringWrites, open, recoverFromFullDisk, writeNote } from '../support/storage.mjs';
+import { freeze } from '../support/tabs.mjs';
 
 const UNSHARE = ['--map-root-user', '--mount', '--net'];
 const needs = (name) => ({ skip: !runtimes.includes(name) });
@@ -37,7 +38,7 @@ test('a full quota heals in firefox', needs('firefox'), async (t) => {
   };
   const tab = await (await launch(t, 'firefox', { prefs })).tab();
   // A site has a fifth of the limit, unless it is persistent.
-  const enlarge = async () => assert.ok(await tab.run(() => ditto.storage.persist()));
+  const enlarge = async () => assert.ok(await tab.run(() => ditto.isClosed || ditto.storage.persist()));
   await recoverFromFullDisk(tab, {}, { exhaust() {}, enlarge });
 });
 
@@ -156,3 +157,40 @@ test('no write resolves into files that chromium has deleted', needs('chromium')
   await tab.run(() => void rows("INSERT INTO notes DOCUMENTS ({'_id': 2})").then(() => console.log('resolved')));
   assert.match(await until(() => tab.log.find((line) => /resolved|data was cleared/.test(line))), /data was cleared/);
 });
+
+for (const name of browsers) {
+  test(`a deletion in ${name} closes all tabs, and spares other databases`, async (t) => {
+    const runtime = await launch(t, name);
+    const [leader, follower, neighbour, tab] = [
+      await runtime.tab(),
+      await runtime.tab(),
+      await runtime.tab(),
+      await runtime.tab(),
+    ];
+    for (const each of [leader, follower]) await each.run(open, { key: 1 });
+    await neighbour.run(open, { directory: 'other' });
+    for (const each of [leader, neighbour]) await each.run(writeNote);
+    await follower.run(() => {
+      globalThis.failure = (async () => {
+        for (;;) await rows("INSERT INTO notes DOCUMENTS ({'text': 'more'})");
+      })().catch(({ code }) => code);
+    });
+    const frozen = name === 'chromium' && (await runtime.tab());
+    if (frozen) await frozen.run(open, { key: 1 });
+    const thaw = frozen && (await freeze(frozen));
+
+    await tab.run(async ({ Ditto, DittoConfig }) => {
+      const config = new DittoConfig('shop', { mode: 'smallPeersOnly' }, 'data');
+      const [, opened] = await Promise.all([Ditto.deleteStore(config), Ditto.open(config)]);
+      await opened.store.execute('SELECT * FROM notes');
+      await opened.close();
+    });
+
+    assert.equal(await follower.run(() => failure), 'store/closed');
+    if (thaw) await thaw();
+    for (const each of [leader, follower, frozen].filter(Boolean)) await each.run(() => until(() => ditto.isClosed));
+    await leader.run(open);
+    assert.equal(await leader.run(() => count()), 0);
+    assert.ok(await neighbour.run(hasNote));
+  });
+}

@@ -17,6 +17,9 @@ export async function open(sdk, { directory = 'data', id = 'shop', key } = {}) {
     new TextDecoder().decode(await (await ditto.store.fetchAttachment(token)).data()) === photo(seed);
 }
 
+export const deleteStore = ({ Ditto, DittoConfig }, { directory = 'data', id = 'shop' } = {}) =>
+  Ditto.deleteStore(new DittoConfig(id, { mode: 'smallPeersOnly' }, directory));
+
 export async function writeNote() {
   const note = { _id: 1, text: 'secret text', photo: await attach(1) };
   await rows('INSERT INTO COLLECTION notes (photo ATTACHMENT) DOCUMENTS (:note)', { note });
@@ -114,4 +117,11 @@ export async function recoverFromFullDisk(tab, options, { exhaust, enlarge }) {
   await enlarge();
   await tab.run(writeNote);
   assert.ok(await tab.run(hasNote));
+
+  await tab.run(close);
+  await exhaust();
+  await tab.run(deleteStore, options);
+  await enlarge();
+  await tab.run(open, options);
+  assert.equal(await tab.run(() => count()), 0);
 }

@@ -19,6 +19,7 @@ final class Catalog {
     private final CatalogCopy b;
     private final Supplier<byte[]> snapshot;
     private long sequence;
+    private boolean isDamaged;
 
     Catalog(HostFiles files, Supplier<byte[]> snapshot) {
         this.path = files.path();
@@ -27,8 +28,8 @@ final class Catalog {
         this.snapshot = snapshot;
     }
 
-    /** Returns the snapshot and the changes of the newer copy. {@link #repair} must follow once they are applied. */
-    List<ByteReader> read(boolean hasPages) throws IOException {
+    /** Returns the snapshot and the changes of the newer copy, or what remains of both. {@link #repair} must follow once they are applied. */
+    List<ByteReader> read(boolean wasUsed) throws IOException {
         List<ByteReader> ofA = a.read(path);
         List<ByteReader> ofB = b.read(path);
         sequence = Math.max(a.sequence(), b.sequence());
@@ -38,10 +39,20 @@ final class Catalog {
             }
         }
         // An interrupted creation has touched only the first copy.
-        if (!a.isWhole() && !b.isWhole() && (hasPages || b.file.length() > 0)) {
-            throw Failures.damaged(path, "the files " + a.name + " and " + b.name + " are both damaged or missing");
+        isDamaged = !a.isWhole() && !b.isWhole() && (wasUsed || b.file.length() > 0);
+        if (isDamaged) {
+            CatalogRemains remains = new CatalogRemains();
+            a.salvage(remains, path);
+            b.salvage(remains, path);
+            sequence = remains.lastSequence();
+            return remains.contents();
         }
         return a.sequence() >= b.sequence() ? ofA : ofB;
+    }
+
+    /** Whether {@link #read} found neither copy whole, so that any change may be missing. */
+    boolean isDamaged() {
+        return isDamaged;
     }
 
     /** Makes what was read durable in both copies, or creates them. */

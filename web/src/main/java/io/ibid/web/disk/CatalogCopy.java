@@ -20,6 +20,7 @@ final class CatalogCopy {
     private static final int FORMAT = 1;
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int SNAPSHOT_OVERHEAD_BYTES = HEADER_BYTES + Long.BYTES + 1 + Integer.BYTES;
+    private static final int SEQUENCE_BITS = 40;
     private static final int SPARE_BYTES = 32 << 10;
 
     /** Enough for a million attachments. */
@@ -53,10 +54,9 @@ final class CatalogCopy {
     /** Returns the contents of the frames before the first that is not intact. */
     List<ByteReader> read(String path) throws IOException {
         capacity = (int) Math.min(file.length(), BYTES_MAX);
-        byte[] bytes = new byte[capacity];
-        file.read(0, bytes, 0, capacity);
+        byte[] bytes = readAll();
         List<ByteReader> contents = new ArrayList<>();
-        for (ByteReader frame = frameAtEnd(bytes); frame != null; frame = frameAtEnd(bytes)) {
+        for (ByteReader frame = frameAt(bytes, end); frame != null; frame = frameAt(bytes, end)) {
             int frameBytes = HEADER_BYTES + frame.remaining();
             long number = frame.fixed64();
             if (number <= sequence || (end == 0 && recordedCapacity(frame, path) > capacity)) {
@@ -72,16 +72,41 @@ final class CatalogCopy {
         return contents;
     }
 
-    private @Nullable ByteReader frameAtEnd(byte[] bytes) {
-        ByteReader in = new ByteReader(bytes, end, bytes.length);
-        if (in.remaining() < HEADER_BYTES) {
+    /** Adds every intact frame, wherever it lies. */
+    void salvage(CatalogRemains remains, String path) throws IOException {
+        byte[] bytes = readAll();
+        for (int at = 0; at < bytes.length; ) {
+            ByteReader frame = frameAt(bytes, at);
+            int next = frame == null ? at + 1 : at + HEADER_BYTES + frame.remaining();
+            if (frame != null) {
+                long number = frame.fixed64();
+                if (at == 0) {
+                    recordedCapacity(frame, path);
+                }
+                remains.add(number, frame, at == 0);
+            }
+            at = next;
+        }
+    }
+
+    private byte[] readAll() throws IOException {
+        byte[] bytes = new byte[capacity];
+        file.read(0, bytes, 0, capacity);
+        return bytes;
+    }
+
+    private static @Nullable ByteReader frameAt(byte[] bytes, int at) {
+        ByteReader in = new ByteReader(bytes, at, bytes.length);
+        if (in.remaining() < HEADER_BYTES + Long.BYTES) {
             return null;
         }
         int length = in.fixed32();
         int checksum = in.fixed32();
+        // No sequence number needs its upper bytes, which spares a search through damage most checksums.
         boolean isIntact = length >= Long.BYTES
                 && length <= in.remaining()
-                && checksum == checksum(bytes, end + HEADER_BYTES, length);
+                && new ByteReader(bytes, at + HEADER_BYTES, bytes.length).fixed64() >>> SEQUENCE_BITS == 0
+                && checksum == checksum(bytes, at + HEADER_BYTES, length);
         return isIntact ? in.slice(length) : null;
     }
 
@@ -91,7 +116,8 @@ final class CatalogCopy {
             throw new IbidException(
                     ErrorCode.STORE_FORMAT,
                     "cannot open the database in " + path + ": its files have format " + format
-                            + ", and this version reads format " + FORMAT + "; use a newer version of Ibid");
+                            + ", and this version reads format " + FORMAT + "; use a newer version of Ibid"
+                            + Failures.OR_DELETE);
         }
         return snapshot.fixed32();
     }

@@ -1,24 +1,21 @@
 package io.ibid.web.disk;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.ibid.core.attachment.Erasure;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
-import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.Damage;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
 import io.ibid.core.store.Store;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.runtime.folder.SealedBlobs;
 import io.ibid.peer.transport.login.LoginStore;
 import io.ibid.web.engine.Calls;
@@ -31,23 +28,19 @@ import org.slf4j.Logger;
 public final class DatabaseFolder implements AutoCloseable {
     private static final Logger LOG = Logs.of(DatabaseFolder.class);
 
-    /** Ends each error about damage. */
-    static final String REMEDY =
-            "; restore the folder from a copy, or delete it (in a browser: clear the site's data) and sync again";
+    /** Ends each error about damage that no salvage can repair. */
+    static final String REMEDY = "; restore the folder from a copy" + Failures.OR_DELETE;
 
+    static final String LOGINS = "logins";
     private static final String STORE = "store/";
-    private static final String DEVICE_KEY = "device_key";
 
     private static final long MEMTABLE_BYTES = 4 << 20;
 
     private final HostFiles files;
-    private final HostCrypto crypto;
     private final VolumeSpace space;
     private final Volume volume;
-    private final SmallFile idFile;
-    private final SmallFile keyFile;
+    private final FolderKeys keys;
     private final DataCipher cipher;
-    private final DeviceKey deviceKey;
     private final StoreIdentity identity;
     private final MemoryAccounts memory;
     private final Storage durable;
@@ -69,21 +62,19 @@ public final class DatabaseFolder implements AutoCloseable {
             Timers timers,
             MemoryBudget budget) {
         this.files = files;
-        this.crypto = crypto;
         try {
             space = new VolumeSpace(files, timers);
             volume = space.volume;
-            idFile = new SmallFile(volume, "database_id", DataCipher.NONE);
-            keyFile = new SmallFile(volume, "ibid_encryption", DataCipher.NONE);
-            if (!idFile.exists()) {
-                create(databaseId, encryptionKey);
-            }
-            cipher = unlock(databaseId, encryptionKey);
-            deviceKey = new DeviceKey(crypto, new SmallFile(volume, DEVICE_KEY, cipher).require());
+            keys = new FolderKeys(volume, crypto, databaseId, encryptionKey);
         } catch (IOException e) {
-            throw Failures.of("open the database", files.path(), e);
+            throw Failures.atOpening(files.path(), e);
         }
-        identity = new StoreIdentity(databaseId, deviceKey.compressedPoint(), files.residence());
+        if (!volume.damage().isEmpty()) {
+            throw Damage.atOpening(
+                    new VolumeFolder(volume, STORE), volume.damage().getFirst());
+        }
+        cipher = keys.cipher;
+        identity = new StoreIdentity(databaseId, keys.deviceKey.compressedPoint(), files.residence());
         Supplier<StoreOptions> options = () ->
                 new StoreOptions(cipher.forStore(), timers::after, MEMTABLE_BYTES, budget.newStoreAccount(), LOG::warn);
         scratch = new VolumeScratch(space, folder -> SortedStorage.scratch(folder, options.get()));
@@ -100,45 +91,9 @@ public final class DatabaseFolder implements AutoCloseable {
         }
     }
 
-    private void create(String databaseId, byte @Nullable [] encryptionKey) throws IOException {
-        DataCipher created = DataCipher.NONE;
-        if (encryptionKey != null) {
-            created = DataCipher.random(crypto);
-            keyFile.replace(new EncryptionKey(crypto, encryptionKey).wrap(created));
-        }
-        new SmallFile(volume, DEVICE_KEY, created).replace(DeviceKey.generate(crypto));
-        idFile.replace(databaseId.getBytes(UTF_8));
-        volume.commit();
-    }
-
-    private DataCipher unlock(String databaseId, byte @Nullable [] encryptionKey) throws IOException {
-        String found = new String(idFile.require(), UTF_8);
-        if (!found.equals(databaseId)) {
-            throw new IbidException(
-                    ErrorCode.STORE_BACKEND,
-                    files.path() + " holds the database \"" + found + "\", not \"" + databaseId + "\"");
-        }
-        String subject = "the database in " + files.path();
-        if (encryptionKey == null) {
-            if (keyFile.exists()) {
-                throw new IbidException(
-                        ErrorCode.ENCRYPTION_KEY_REQUIRED,
-                        subject + " is encrypted; set the encryptionKey of its DittoConfig");
-            }
-            return DataCipher.NONE;
-        }
-        if (!keyFile.exists()) {
-            throw new IbidException(
-                    ErrorCode.ENCRYPTION_KEY_UNEXPECTED,
-                    subject
-                            + " is not encrypted, but an encryption key was given; omit the key, or use another persistenceDirectory");
-        }
-        byte[] wrapped = keyFile.read();
-        return new EncryptionKey(crypto, encryptionKey).unwrap(wrapped == null ? new byte[0] : wrapped, subject);
-    }
-
     /** Lets the database reject writes that would take the space that removals need. A full disk also ends the grace of evicted attachments. */
     public void watch(Database database) {
+        keys.repair();
         database.writer().reserve().watch(space);
         space.onFull(() -> database.attachments().unreferenced().eraseAll(outcome -> {
             if (outcome instanceof Erasure.Failed failed) {
@@ -176,11 +131,11 @@ public final class DatabaseFolder implements AutoCloseable {
     }
 
     public DeviceKey deviceKey() {
-        return deviceKey;
+        return keys.deviceKey;
     }
 
     public LoginStore logins() {
-        return new VolumeLogins(new SmallFile(volume, "logins", cipher));
+        return new VolumeLogins(new SmallFile(volume, LOGINS, cipher));
     }
 
     public LoginStore lastLogout() {

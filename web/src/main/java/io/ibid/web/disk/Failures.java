@@ -6,16 +6,22 @@ import java.io.IOException;
 
 /** The errors of a database's folder. */
 final class Failures {
+    /** Ends a remedy for a database that does not open. */
+    static final String OR_DELETE = ", or start again with Ditto.deleteStore, which discards what has not synced";
+
+    private static final String OR_EVICT = ", or EVICT documents";
+
     private Failures() {}
 
     static IOException full() {
-        return new IOException("the disk is full: free some space or quota, or EVICT documents");
+        return new IOException("the disk is full: free some space or quota" + OR_EVICT);
     }
 
-    /** @param fault such as "the file ibid_pages is too short" */
-    static IbidException damaged(String path, String fault) {
+    /** A database that is not open cannot evict. */
+    static IbidException atOpening(String path, IOException cause) {
+        String message = String.valueOf(cause.getMessage()).replace(OR_EVICT, OR_DELETE);
         return new IbidException(
-                ErrorCode.STORE_CORRUPT, "cannot open the database in " + path + ": " + fault + DatabaseFolder.REMEDY);
+                ErrorCode.STORE_BACKEND, "cannot open the database in " + path + ": " + message, cause);
     }
 
     /** @param action an infinitive with its object */

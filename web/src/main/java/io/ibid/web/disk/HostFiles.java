@@ -19,6 +19,11 @@ public interface HostFiles {
 
     Residence residence();
 
+    /** Whether the folder is known to have held a database, whatever the files hold now. */
+    default boolean wasUsed() {
+        return false;
+    }
+
     /** Calls back, now or later, unless the files are deleted. In that case the host ends the engine. */
     default void confirmExistence(Runnable confirmed) {
         confirmed.run();

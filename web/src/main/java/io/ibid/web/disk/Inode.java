@@ -3,6 +3,7 @@ package io.ibid.web.disk;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /** The content of one file in a {@link Volume}: a length and a list of pages. It lives while it has a name or is open. */
@@ -39,6 +40,15 @@ final class Inode {
             pages = Arrays.copyOf(pages, 2 * pageCount);
         }
         pages[pageCount++] = page;
+    }
+
+    boolean ownsAnyOf(BitSet others) {
+        for (int index = 0; index < pageCount; index++) {
+            if (others.get(pages[index])) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** How many of the pages from {@code index} to before {@code end} follow each other without a gap. */

@@ -60,6 +60,24 @@ final class Pages {
         return missing <= 0 || grow(missing + GROWTH_PAGES) || grow(missing);
     }
 
+    /** Replaces pages that were cut off by zeros. They are not free. Returns false if the disk is full. */
+    boolean extendTo(int pages) throws IOException {
+        if (pages > count) {
+            if (!file.resize(offset(pages))) {
+                return false;
+            }
+            count = pages;
+            cleanFrom = pages;
+        }
+        return true;
+    }
+
+    boolean isBlank(int page) throws IOException {
+        byte[] content = new byte[BYTES];
+        file.read(offset(page), content, 0, BYTES);
+        return Arrays.equals(content, ZEROS);
+    }
+
     private boolean grow(int pages) throws IOException {
         isFull = !file.resize(offset(count + pages));
         for (int i = 0; i < pages && !isFull; i++) {
@@ -102,12 +120,9 @@ final class Pages {
     /** Overwrites some free pages with zeros, and returns whether others remain. */
     boolean erase(int pagesMax) throws IOException {
         requireCompact();
-        byte[] content = new byte[BYTES];
         for (int i = 0; i < pagesMax && cleanFrom > usedCount(); i++) {
-            long position = offset(cleanFrom - 1);
-            file.read(position, content, 0, BYTES);
-            if (!Arrays.equals(content, ZEROS)) {
-                file.write(position, ZEROS, 0, BYTES);
+            if (!isBlank(cleanFrom - 1)) {
+                file.write(offset(cleanFrom - 1), ZEROS, 0, BYTES);
             }
             cleanFrom--;
         }

@@ -24,21 +24,17 @@ record SmallFile(Volume volume, String name, DataCipher cipher) {
         }
         ByteReader in = new ByteReader(bytes);
         byte[] sealed = in.bytes(length);
-        return in.fixed32() == CatalogCopy.checksum(sealed, 0, length) ? cipher.open("file " + name, sealed) : null;
+        return in.fixed32() == CatalogCopy.checksum(sealed, 0, length) ? cipher.open(context(name), sealed) : null;
     }
 
-    /** @throws IbidException {@code store/corrupt} */
-    byte[] require() throws IOException {
-        byte[] content = read();
-        if (content == null) {
-            throw Failures.damaged(volume.path, "the part " + name + " of the file " + HostFiles.PAGES + " is damaged");
-        }
-        return content;
+    /** What the content is sealed under. */
+    static String context(String name) {
+        return "file " + name;
     }
 
     /** Takes effect with the volume's next commit. */
     void replace(byte[] content) throws IOException {
-        byte[] sealed = cipher.seal("file " + name, content);
+        byte[] sealed = cipher.seal(context(name), content);
         byte[] bytes = new ByteWriter()
                 .bytes(sealed)
                 .fixed32(CatalogCopy.checksum(sealed, 0, sealed.length))

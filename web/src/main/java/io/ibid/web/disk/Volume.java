@@ -5,10 +5,12 @@ import io.ibid.core.value.ByteWriter;
 import io.ibid.web.disk.Inode.FlushFailure;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -23,14 +25,23 @@ import java.util.Set;
  * </ol>
  *
  * Overwriting a file, as the journal does for a commit, leaves the catalog alone and so takes a single flush.
+ *
+ * <p>A damaged volume opens with the files that it can still name, and with zeros for missing pages. It notes that durably before it repairs
+ * anything, and the salvage of the store then finds out what is lost.
  */
 final class Volume {
     private static final int DELETED = 0;
     private static final int PRESENT = 1;
 
+    private static final String DAMAGE = "damage/";
+
+    /** Has the pages that no file is known to own after damage to the catalog. */
+    static final String ORPHANS = "orphans";
+
     final String path;
     final Pages pages;
     private final Catalog catalog;
+    private final Generation generation;
     private final Runnable onRelease;
     private final Map<String, Inode> named = new LinkedHashMap<>();
     private final Set<Inode> inodes = new LinkedHashSet<>();
@@ -46,22 +57,90 @@ final class Volume {
         path = files.path();
         pages = new Pages(files.file(HostFiles.PAGES));
         catalog = new Catalog(files, () -> encode(named.keySet()));
-        catalog.read(pages.count() > 0).forEach(this::apply);
+        catalog.read(pages.count() > 0 || files.wasUsed()).forEach(this::apply);
         inodes.addAll(named.values());
-        findFreePages();
+        generation = new Generation(this);
+        BitSet used = claimPages();
+        String fault = catalog.isDamaged()
+                ? "the files " + HostFiles.CATALOG_A + " and " + HostFiles.CATALOG_B + " are both damaged or missing"
+                : used.length() > pages.count()
+                        ? "the file " + HostFiles.PAGES + " is truncated or missing"
+                        : generation.fault();
+        if (fault != null) {
+            noteDamage(fault);
+            adoptOrphans(used);
+        }
         flush(); // what a killed process has overwritten
         catalog.repair();
+        commit();
+        if (!pages.extendTo(used.length())) {
+            throw Failures.full();
+        }
+        for (int page = used.nextClearBit(0); page < pages.count(); page = used.nextClearBit(page + 1)) {
+            pages.release(page);
+        }
+        generation.start(fault == null);
     }
 
+    /** Keeps the names in the order of their last change. */
     private void apply(ByteReader changes) {
         while (changes.remaining() > 0) {
             String name = changes.text();
-            if (changes.u8() == DELETED) {
-                named.remove(name);
-            } else {
+            named.remove(name);
+            if (changes.u8() != DELETED) {
                 named.put(name, Inode.decode(name, changes));
             }
         }
+    }
+
+    /** Returns the pages that files own. If two list the same page, the catalog has lost the deletion of the older one. */
+    private BitSet claimPages() {
+        BitSet used = new BitSet();
+        List<String> names = names("");
+        for (int i = names.size() - 1; i >= 0; i--) {
+            Inode inode = Objects.requireNonNull(named.get(names.get(i)));
+            if (inode.ownsAnyOf(used)) {
+                inode.pageCount = 0;
+                delete(names.get(i));
+            }
+            for (int index = 0; index < inode.pageCount; index++) {
+                used.set(inode.pages[index]);
+            }
+        }
+        return used;
+    }
+
+    private void adoptOrphans(BitSet used) throws IOException {
+        Inode orphans = new Inode();
+        for (int page = used.nextClearBit(0); page < pages.count(); page = used.nextClearBit(page + 1)) {
+            if (!pages.isBlank(page)) {
+                orphans.add(page);
+                used.set(page);
+            }
+        }
+        if (orphans.pageCount > 0) {
+            orphans.length = Pages.offset(orphans.pageCount);
+            orphans.flushedLength = orphans.length;
+            inodes.add(orphans);
+            try (VolumeFile file = new VolumeFile(this, orphans)) {
+                rename(file, ORPHANS);
+            }
+        }
+    }
+
+    /** Takes effect with the next commit, and lasts until {@link #clearDamage}. */
+    void noteDamage(String fault) {
+        open(DAMAGE + fault).close();
+    }
+
+    /** What this opening or an interrupted one has found. */
+    List<String> damage() {
+        return names(DAMAGE);
+    }
+
+    /** Takes effect with the next commit. */
+    void clearDamage() {
+        damage().forEach(fault -> delete(DAMAGE + fault));
     }
 
     private byte[] encode(Set<String> names) {
@@ -74,23 +153,6 @@ final class Volume {
             }
         }
         return out.toByteArray();
-    }
-
-    private void findFreePages() {
-        boolean[] isUsed = new boolean[pages.count()];
-        for (Inode inode : inodes) {
-            for (int i = 0; i < inode.pageCount; i++) {
-                if (inode.pages[i] >= isUsed.length) {
-                    throw Failures.damaged(path, "the file " + HostFiles.PAGES + " is truncated or missing");
-                }
-                isUsed[inode.pages[i]] = true;
-            }
-        }
-        for (int page = 0; page < isUsed.length; page++) {
-            if (!isUsed[page]) {
-                pages.release(page);
-            }
-        }
     }
 
     /** The names that have the prefix, without it. */
@@ -157,7 +219,9 @@ final class Volume {
             for (int i = 0; i < inode.pageCount; i++) {
                 release(inode, inode.pages[i]);
             }
-            onRelease.run();
+            if (inode.pageCount > 0) {
+                onRelease.run();
+            }
         }
     }
 
@@ -222,9 +286,10 @@ final class Volume {
     void commit() throws IOException {
         if (!uncommitted.isEmpty()) {
             if (!unflushed.isEmpty()) {
-                flush();
+                generation.flush();
             }
             catalog.write(encode(uncommitted));
+            generation.onCommit();
             uncommitted.clear();
         }
         retired.forEach(pages::release);

@@ -42,6 +42,8 @@ public final class JsFiles implements HostFiles, Residence {
 
         double flush(int file);
 
+        boolean wasMarked();
+
         boolean isAt(String mark);
 
         @Nullable
@@ -76,6 +78,11 @@ public final class JsFiles implements HostFiles, Residence {
     @Override
     public Residence residence() {
         return this;
+    }
+
+    @Override
+    public boolean wasUsed() {
+        return host.wasMarked();
     }
 
     @Override

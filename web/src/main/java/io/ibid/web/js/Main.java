@@ -1,8 +1,11 @@
 package io.ibid.web.js;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.value.Cbor;
 import io.ibid.core.value.Value;
 import io.ibid.web.Engine;
+import io.ibid.web.device.EngineLog;
+import io.ibid.web.disk.VolumeDeletion;
 import io.ibid.web.engine.Calls;
 import io.ibid.web.engine.Loop;
 import java.util.function.Consumer;
@@ -10,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.teavm.jso.JSExport;
 import org.teavm.jso.typedarrays.Uint8Array;
 
-/** The exports of the Wasm module, which runs one database. All but {@link #open} only post a task, so they take effect in order. */
+/** The exports of the Wasm module, which runs one database. Its calls only post a task, so they take effect in order. */
 public final class Main {
     private record Running(Calls calls, Engine engine) {}
 
@@ -38,6 +41,18 @@ public final class Main {
             return null;
         } catch (RuntimeException | Error e) {
             loop.close();
+            return JsBytes.toJs(Cbor.encode(Calls.describe(e)));
+        }
+    }
+
+    /** Empties a closed database. Returns as {@link #open} does. */
+    @JSExport
+    public static @Nullable Uint8Array erase(JsFiles.Host files, String databaseId) {
+        try {
+            Logs.install(new EngineLog());
+            VolumeDeletion.erase(new JsFiles(files), databaseId);
+            return null;
+        } catch (RuntimeException | Error e) {
             return JsBytes.toJs(Cbor.encode(Calls.describe(e)));
         }
     }

@@ -204,8 +204,11 @@ class DatabaseFolderTest {
         VolumeFile second = volume.open("second");
         first.write(0, KEY, 1);
         second.write(0, KEY, 1);
+        int flushesBefore = files.flushes;
         files.beforeChange = () -> {
-            throw new IOException("EIO");
+            if (files.flushes > flushesBefore) {
+                throw new IOException("EIO");
+            }
         };
         assertThatThrownBy(first::force).hasMessage("EIO");
         files.beforeChange = () -> {};

@@ -145,6 +145,7 @@ class VolumePowerCutTest {
 
         private void check() throws IOException {
             Volume recovered = volumeOf(files.afterPowerCut(random));
+            assertThat(recovered.damage()).as("seed %d", seed).isEmpty();
             for (Map.Entry<String, List<byte[]>> entry : versions.entrySet()) {
                 byte[] found = read(recovered, entry.getKey());
                 assertThat(entry.getValue().stream().anyMatch(version -> startsWith(found, version)))
