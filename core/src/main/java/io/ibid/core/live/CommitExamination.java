@@ -65,8 +65,8 @@ final class CommitExamination {
 
     /** Holds the commit's snapshots from now on, until {@link #close}. */
     void keep() {
-        before.acquire();
-        after.acquire();
+        before.pin();
+        after.pin();
         kept = true;
     }
 
@@ -87,8 +87,8 @@ final class CommitExamination {
     private void release() {
         if (kept && !reading) {
             kept = false;
-            before.close();
-            after.close();
+            before.unpin();
+            after.unpin();
         }
     }
 

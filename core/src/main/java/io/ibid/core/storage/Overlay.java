@@ -100,6 +100,13 @@ public final class Overlay {
         }
 
         @Override
+        public void allowExpiry() {
+            if (ownsBase) {
+                base.allowExpiry();
+            }
+        }
+
+        @Override
         public void close() {
             closed = true;
             if (ownsBase) {

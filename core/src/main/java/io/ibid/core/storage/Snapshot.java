@@ -32,6 +32,12 @@ public interface Snapshot extends AutoCloseable {
      */
     long weight(byte[] from, byte[] to);
 
+    /**
+     * Tells that only readers which can start again still hold this snapshot. The storage may then give it up when old snapshots keep too
+     * much, and its reads throw {@link SnapshotExpiredException}.
+     */
+    default void allowExpiry() {}
+
     @Override
     void close();
 }

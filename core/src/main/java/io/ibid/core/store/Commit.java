@@ -55,8 +55,8 @@ public final class Commit implements AutoCloseable {
         this.id = id;
         this.hlc = hlc;
         this.origin = origin;
-        this.before = before.acquire();
-        this.after = after.acquire();
+        this.before = before.pin();
+        this.after = after.pin();
         this.touched = touched;
         this.collections = Collections.unmodifiableSortedSet(collections);
         this.evicts = evicts;
@@ -176,7 +176,7 @@ public final class Commit implements AutoCloseable {
 
     @Override
     public void close() {
-        before.close();
-        after.close();
+        before.unpin();
+        after.unpin();
     }
 }

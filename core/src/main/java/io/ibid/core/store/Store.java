@@ -300,7 +300,7 @@ public final class Store implements AutoCloseable {
             throw new AssertionError("commit " + commit.id() + " is published behind " + last.commitId());
         }
         published = commit.after().acquire();
-        last.close();
+        last.unpin();
     }
 
     /** Makes a state visible that is newer than the published one without a commit of its own. As {@link #publish}. */
@@ -310,8 +310,10 @@ public final class Store implements AutoCloseable {
             throw new AssertionError("version " + state.image().version() + " is published behind "
                     + last.image().version());
         }
-        published = state.acquire();
-        last.close();
+        if (!state.equals(last)) {
+            published = state.acquire();
+            last.unpin();
+        }
     }
 
     /** The state behind the last batch that was written, durable or not. Holder of the write lock. */

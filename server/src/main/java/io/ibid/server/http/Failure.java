@@ -4,6 +4,7 @@ import static io.ibid.server.threshold.ServerThreshold.HTTP_REQUEST_TIMEOUT_MS;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.SnapshotExpiredException;
 import io.ibid.peer.runtime.statement.MemoryContention;
 import io.ibid.peer.runtime.statement.StatementTimeout;
 import io.ibid.peer.runtime.statement.WriteLockTimeout;
@@ -88,6 +89,9 @@ public record Failure(int status, String code, String description, Map<String, S
         }
         if (known instanceof StatementTimeout || (known.code() == ErrorCode.QUERY_EXECUTION && deadline.hasPassed())) {
             return timeout(deadline);
+        }
+        if (known instanceof SnapshotExpiredException) {
+            return new Failure(503, known.code().text(), String.valueOf(known.getMessage())).with("Retry-After", "1");
         }
         int status = status(known.code());
         if (status == 500) {

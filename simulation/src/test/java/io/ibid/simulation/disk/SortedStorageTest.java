@@ -8,7 +8,9 @@ import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
+import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.SnapshotExpiredException;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.SortedStorage;
@@ -19,9 +21,11 @@ import io.ibid.core.threshold.Tuning;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -30,6 +34,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the store of sorted files does with disk space and memory, and when either runs out. */
 @Tag("slow")
@@ -159,6 +165,107 @@ class SortedStorageTest {
         }
         background.runAll();
         assertThat(folder.names()).containsExactly("manifest-a", "manifest-b");
+    }
+
+    /** A snapshot whose cursor stands on the first entry, and the number that all its entries hold. */
+    private record OldReader(Snapshot snapshot, Cursor cursor, int round) {}
+
+    /** Overwrites 50 entries with the round's number, which fills a memtable, and opens readers of that state. */
+    private void writeAndOpen(int round, int readers, List<OldReader> open) {
+        Batch batch = new Batch();
+        byte[] value = new byte[1_000];
+        value[0] = (byte) round;
+        for (int i = 0; i < 50; i++) {
+            batch.put(key(i), value);
+        }
+        storage.write(batch);
+        background.runAll();
+        for (int i = 0; i < readers; i++) {
+            Snapshot snapshot = storage.snapshot();
+            Cursor cursor = snapshot.scan(new byte[0], null, round % 2 == 0);
+            assertThat(cursor.next()).isTrue();
+            open.add(new OldReader(snapshot, cursor, round));
+        }
+    }
+
+    private static void assertReadsItsState(OldReader reader) {
+        Set<ByteBuffer> keys = new HashSet<>();
+        byte[] first = new byte[1];
+        do {
+            assertThat(keys.add(ByteBuffer.wrap(reader.cursor.key()))).isTrue();
+            assertThat(reader.cursor.value(first)).isEqualTo(1_000);
+            assertThat(reader.cursor.value()[0]).isEqualTo(first[0]).isEqualTo((byte) reader.round);
+        } while (reader.cursor.next());
+        assertThat(keys).hasSize(50);
+    }
+
+    @Test
+    void old_snapshots_count_as_memory_and_move_to_the_disk_with_their_cursors() {
+        List<OldReader> readers = new ArrayList<>();
+        for (int round = 0; round < 60; round++) {
+            writeAndOpen(round, 1, readers);
+            assertThat(memory.usedBytes()).isBetween(Math.min(round, 6) * 50_000L, memory.shareBytes());
+        }
+        readers.forEach(SortedStorageTest::assertReadsItsState);
+
+        readers.forEach(reader -> reader.snapshot.close());
+        background.runAll();
+        assertThat(folder.usedBytes()).isLessThan(500_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {8, 9})
+    void of_more_than_eight_snapshots_of_one_memtable_the_oldest_expire(int crowd) {
+        List<OldReader> readers = new ArrayList<>();
+        writeAndOpen(0, crowd, readers);
+        readers.forEach(reader -> reader.snapshot.allowExpiry());
+        for (int round = 1; round < 16; round++) {
+            writeAndOpen(round, 1, readers);
+        }
+        if (crowd > 8) {
+            assertExpired(readers.getFirst(), "memory");
+        }
+        readers.subList(crowd - 8, readers.size()).forEach(SortedStorageTest::assertReadsItsState);
+        readers.forEach(reader -> reader.snapshot.close());
+    }
+
+    private static void assertExpired(OldReader reader, String resource) {
+        assertThatThrownBy(reader.cursor::next)
+                .isInstanceOf(SnapshotExpiredException.class)
+                .hasMessageContaining("too old: open readers kept more " + resource);
+        assertThatThrownBy(() -> reader.snapshot.get(key(0))).isInstanceOf(SnapshotExpiredException.class);
+    }
+
+    @Test
+    void the_oldest_snapshots_expire_when_their_files_outgrow_the_store() {
+        List<OldReader> readers = new ArrayList<>();
+        for (int round = 0; round < 100; round++) {
+            writeAndOpen(round, 1, readers);
+            if (round > 0) {
+                readers.getLast().snapshot.allowExpiry();
+            }
+            assertThat(folder.usedBytes()).isLessThan(2 * memory.shareBytes());
+        }
+        assertReadsItsState(readers.getFirst());
+        assertExpired(readers.get(1), "disk space");
+        readers.subList(92, 100).forEach(SortedStorageTest::assertReadsItsState);
+        readers.forEach(reader -> reader.snapshot.close());
+    }
+
+    @Test
+    void a_lone_old_snapshot_keeps_its_files_until_a_write_needs_their_space() {
+        fill(background::runAll);
+        try (Snapshot old = storage.snapshot()) {
+            old.allowExpiry();
+            removeAllBut(0);
+            background.runAll();
+            assertThat(old.get(key(0))).hasSize(VALUE_BYTES);
+
+            folder.setCapacity(folder.usedBytes());
+            assertThatThrownBy(() -> storage.write(puts(0, 1_000))).hasMessageContaining("the disk is full");
+            storage.write(puts(0, 1_000));
+            assertThatThrownBy(() -> old.get(key(0))).isInstanceOf(SnapshotExpiredException.class);
+        }
     }
 
     @Test

@@ -122,8 +122,20 @@ final class CachedSnapshot implements Snapshot {
     }
 
     @Override
+    public void allowExpiry() {
+        cache.onOutdated(this);
+        storage.allowExpiry();
+    }
+
+    /** Further reads go to the storage. */
+    void dropPages() {
+        pages = Pages.none();
+    }
+
+    @Override
     public void close() {
         closed = true;
+        dropPages();
         storage.close();
     }
 

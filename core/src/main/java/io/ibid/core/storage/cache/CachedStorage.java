@@ -18,7 +18,7 @@ public final class CachedStorage implements Storage {
 
     /**
      * @param storage closed with this one
-     * @param memory what the cache draws on; what old snapshots still show comes on top
+     * @param memory what the cache draws on; what the last few outdated snapshots still show comes on top
      * @param tables the first bytes of the keys that are worth it
      */
     public CachedStorage(Storage storage, MemoryAccount memory, byte... tables) {

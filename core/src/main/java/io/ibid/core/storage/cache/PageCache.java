@@ -4,6 +4,8 @@ import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.threshold.QueryThreshold;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
@@ -30,6 +32,9 @@ final class PageCache {
 
     private static final int LOOKS_FOR_VICTIM = 8;
 
+    /** So many outdated snapshots keep their pages. Each may have a whole cache of pages that no other has. */
+    private static final int OUTDATED_SNAPSHOTS = 4;
+
     /** What is known of one version. */
     record State(long version, Pages pages) {}
 
@@ -44,6 +49,8 @@ final class PageCache {
     private long lastBulkWrite;
 
     private final AtomicReference<State> state = new AtomicReference<>(new State(0, Pages.none()));
+
+    private final Queue<CachedSnapshot> outdated = new ConcurrentLinkedQueue<>();
 
     /** Several threads may count at once: a count that is lost does not matter. */
     private int wishes;
@@ -62,6 +69,15 @@ final class PageCache {
         State before = state.getAndUpdate(current -> new State(current.version(), Pages.none()));
         if (before.version() != UNSETTLED) {
             memory.set(0);
+        }
+    }
+
+    /** Readers still use a snapshot that the database has left behind. */
+    void onOutdated(CachedSnapshot snapshot) {
+        outdated.add(snapshot);
+        CachedSnapshot oldest = outdated.size() > OUTDATED_SNAPSHOTS ? outdated.poll() : null;
+        if (oldest != null) {
+            oldest.dropPages();
         }
     }
 

@@ -10,14 +10,16 @@ final class Flusher {
     private final TableFiles tables;
     private final Head head;
     private final Catalog catalog;
+    private final OldSnapshots oldSnapshots;
 
     /** Where the frozen memtable's batches end in the journal; null if none is frozen. */
     private volatile @Nullable LogPosition frozenAt;
 
-    Flusher(TableFiles tables, Head head, Catalog catalog) {
+    Flusher(TableFiles tables, Head head, Catalog catalog, OldSnapshots oldSnapshots) {
         this.tables = tables;
         this.head = head;
         this.catalog = catalog;
+        this.oldSnapshots = oldSnapshots;
     }
 
     boolean isIdle() {
@@ -39,6 +41,8 @@ final class Flusher {
             List<Run> flushed = write(head.view().frozen().entries(false));
             catalog.commit(Head.Cause.FLUSH, runs -> runs.addAll(flushed), manifest -> manifest.withFlushed(position));
             frozenAt = null;
+            oldSnapshots.limitMemory();
+            oldSnapshots.limitFiles();
         }
     }
 

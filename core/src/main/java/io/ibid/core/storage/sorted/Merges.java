@@ -29,16 +29,18 @@ final class Merges implements AutoCloseable {
     private final TableFiles tables;
     private final Head head;
     private final Catalog catalog;
+    private final OldSnapshots oldSnapshots;
     private final StoreOptions options;
     private final Deque<Active> stack = new ArrayDeque<>();
     private final AtomicLong fullRequested = new AtomicLong();
     private volatile long fullCompleted;
     private volatile boolean isDeferred;
 
-    Merges(TableFiles tables, Head head, Catalog catalog, StoreOptions options) {
+    Merges(TableFiles tables, Head head, Catalog catalog, OldSnapshots oldSnapshots, StoreOptions options) {
         this.tables = tables;
         this.head = head;
         this.catalog = catalog;
+        this.oldSnapshots = oldSnapshots;
         this.options = options;
     }
 
@@ -93,17 +95,21 @@ final class Merges implements AutoCloseable {
         if (active == null) {
             return false;
         }
+        Version before = head.view().version();
         try {
             if (active.merge.step()) {
                 stack.pop();
                 fullCompleted = Math.max(fullCompleted, active.fulfils);
             }
-            return true;
         } catch (IOException | RuntimeException | Error failure) {
             try (Merge abandoned = stack.pop().merge) {
                 throw failure;
             }
         }
+        if (!head.view().version().equals(before)) {
+            oldSnapshots.limitFiles();
+        }
+        return true;
     }
 
     private void startIfDue() {

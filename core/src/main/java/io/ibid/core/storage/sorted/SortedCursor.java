@@ -8,7 +8,11 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Scans the live entries in a range of a {@link View}. After a failed read, the next call repeats it, so no entry is ever skipped. */
+/**
+ * Scans the live entries in a range of a {@link View}. After a failed read, the next call repeats it, so no entry is ever skipped.
+ *
+ * <p>Another thread may {@link #detach} it from its view at any time, and delete the files under a read. It then seeks its position again.
+ */
 final class SortedCursor implements Cursor {
     private enum Phase {
         SEEKING,
@@ -17,10 +21,10 @@ final class SortedCursor implements Cursor {
         CLOSED
     }
 
-    final Version version;
+    /** A view whose version the cursor has retained, and its place in the layers. */
+    record Layers(View view, MergedSources<EntrySource> sources) {}
 
     private final SortedSnapshot snapshot;
-    private final MergedSources<EntrySource> sources;
     private final byte[] from;
     private final byte @Nullable [] to;
     private final boolean reverse;
@@ -29,32 +33,72 @@ final class SortedCursor implements Cursor {
     /** While seeking, the bound for {@link EntrySource#seek}; on an entry, its key. */
     private byte @Nullable [] position;
 
-    SortedCursor(SortedSnapshot snapshot, View view, byte[] from, byte @Nullable [] to, boolean reverse) {
+    /** Null while detached. Changes under the snapshot's monitor. */
+    private volatile @Nullable Layers layers;
+
+    SortedCursor(SortedSnapshot snapshot, byte[] from, byte @Nullable [] to, boolean reverse) {
         this.snapshot = snapshot;
         this.from = from;
         this.to = to;
         this.reverse = reverse;
-        version = view.version();
-        sources = view.sources(from, to, reverse);
         position = reverse ? to : from;
+    }
+
+    /** Takes over one use of the view's version. */
+    Layers attach(View view) {
+        Layers attached = new Layers(view, view.sources(from, to, reverse));
+        layers = attached;
+        return attached;
+    }
+
+    void detach() {
+        View old = view();
+        layers = null;
+        if (old != null) {
+            old.version().release();
+        }
+    }
+
+    @Nullable
+    View view() {
+        Layers current = layers;
+        return current == null ? null : current.view;
     }
 
     @Override
     public boolean next() {
         checkOpen();
-        try {
-            return phase != Phase.ENDED && advance();
-        } catch (IbidException failure) {
-            if (phase == Phase.ON_ENTRY && !reverse) {
-                position = SortedArrays.behind(Objects.requireNonNull(position));
+        while (phase != Phase.ENDED) {
+            Layers current = layers;
+            if (current == null) {
+                leaveEntry();
+                current = snapshot.attach(this);
             }
-            phase = Phase.SEEKING;
-            checkOpen(); // the store may have closed its files under this read
+            try {
+                return advance(current.sources);
+            } catch (IbidException failure) {
+                leaveEntry();
+                throwIfAttached(failure);
+            }
+        }
+        return false;
+    }
+
+    private void leaveEntry() {
+        if (phase == Phase.ON_ENTRY && !reverse) {
+            position = SortedArrays.behind(Objects.requireNonNull(position));
+        }
+        phase = Phase.SEEKING;
+    }
+
+    private void throwIfAttached(IbidException failure) {
+        checkOpen(); // the store may have closed its files under this read
+        if (layers != null) {
             throw failure;
         }
     }
 
-    private boolean advance() {
+    private boolean advance(MergedSources<EntrySource> sources) {
         byte[] key = phase == Phase.SEEKING ? sources.seek(position) : sources.next();
         for (; key != null && (reverse ? !isBelowRange(key) : !isAboveRange(key)); key = sources.next()) {
             if (!sources.source().isTombstone()) {
@@ -95,16 +139,34 @@ final class SortedCursor implements Cursor {
     @Override
     public byte[] value() {
         checkOnEntry();
-        return sources.source().copyValue();
+        Layers current = layers;
+        if (current != null) {
+            try {
+                return current.sources.source().copyValue();
+            } catch (IbidException failure) {
+                throwIfAttached(failure);
+            }
+        }
+        return Objects.requireNonNull(snapshot.get(key()));
     }
 
     @Override
     public int value(byte[] target) {
         checkOnEntry();
-        EntrySource source = sources.source();
-        int length = source.valueLength();
-        System.arraycopy(source.valueArray(), source.valueOffset(), target, 0, Math.min(length, target.length));
-        return length;
+        Layers current = layers;
+        if (current != null) {
+            try {
+                EntrySource source = current.sources.source();
+                int length = source.valueLength();
+                System.arraycopy(source.valueArray(), source.valueOffset(), target, 0, Math.min(length, target.length));
+                return length;
+            } catch (IbidException failure) {
+                throwIfAttached(failure);
+            }
+        }
+        byte[] value = value();
+        System.arraycopy(value, 0, target, 0, Math.min(value.length, target.length));
+        return value.length;
     }
 
     private void checkOnEntry() {

@@ -3,7 +3,10 @@ package io.ibid.core.storage.sorted;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.SnapshotExpiredException;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -12,8 +15,13 @@ final class SortedSnapshot implements Snapshot {
     private final Head head;
     private final Set<SortedCursor> cursors = new LinkedHashSet<>();
 
-    /** Null once closed. Changes under the head's monitor. */
+    /** Null once closed or expired. Changes under this monitor, which is taken after the head's. */
     private volatile @Nullable View view;
+
+    private volatile boolean mayExpire;
+
+    /** What was short when it expired. Null unless it has expired and is not closed yet. */
+    private volatile @Nullable String expiredFor;
 
     /** Takes over one use of the view's version. */
     SortedSnapshot(Head head, View view) {
@@ -21,21 +29,74 @@ final class SortedSnapshot implements Snapshot {
         this.view = view;
     }
 
-    void moveIfEqual(View next) {
-        View old = checkOpen();
-        if (old.sequence() == next.sequence()) {
+    synchronized void moveIfEqual(View next) {
+        View old = view;
+        if (old != null && old.sequence() == next.sequence()) {
             next.version().retain();
             view = next;
             old.version().release();
         }
     }
 
+    /**
+     * Lets go of the old view, and makes the cursors let go of theirs.
+     *
+     * @param next replaces {@code old} if that is still the view; its version is taken over in any case. Null to keep the view
+     */
+    synchronized void relocate(View old, @Nullable View next) {
+        if (next != null) {
+            boolean isCurrent = old.equals(view);
+            view = isCurrent ? next : view;
+            (isCurrent ? old : next).version().release();
+        }
+        cursors.forEach(SortedCursor::detach);
+    }
+
+    /** Its view, and those of its cursors, which may be older ones with the same content. */
+    synchronized List<View> views() {
+        List<View> views = new ArrayList<>(1);
+        if (view != null) {
+            views.add(view);
+        }
+        for (SortedCursor cursor : cursors) {
+            View read = cursor.view();
+            if (read != null) {
+                views.add(read);
+            }
+        }
+        return views;
+    }
+
+    @Override
+    public void allowExpiry() {
+        mayExpire = true;
+    }
+
+    boolean mayExpire() {
+        return mayExpire;
+    }
+
+    /** Returns false if that is not allowed. */
+    synchronized boolean expire(String resource) {
+        if (mayExpire && view != null) {
+            expiredFor = resource;
+            dropViews();
+        }
+        return view == null;
+    }
+
     View checkOpen() {
         View current = view;
         if (current == null) {
-            throw Failures.closed("the snapshot");
+            String resource = expiredFor;
+            throw resource == null ? Failures.closed("the snapshot") : new SnapshotExpiredException(resource);
         }
         return current;
+    }
+
+    /** The caller releases the view's version. */
+    synchronized @Nullable View retainIfOpen() {
+        return view == null ? null : retain();
     }
 
     private View retain() {
@@ -74,15 +135,19 @@ final class SortedSnapshot implements Snapshot {
 
     @Override
     public synchronized Cursor scan(byte[] from, byte @Nullable [] to, boolean reverse) {
-        SortedCursor cursor = new SortedCursor(this, retain(), from.clone(), to == null ? null : to.clone(), reverse);
+        SortedCursor cursor = new SortedCursor(this, from.clone(), to == null ? null : to.clone(), reverse);
+        attach(cursor);
         cursors.add(cursor);
         return cursor;
     }
 
+    synchronized SortedCursor.Layers attach(SortedCursor cursor) {
+        return cursor.attach(retain());
+    }
+
     synchronized void onClosed(SortedCursor cursor) {
-        if (cursors.remove(cursor)) {
-            cursor.version.release();
-        }
+        cursors.remove(cursor);
+        cursor.detach();
     }
 
     @Override
@@ -91,11 +156,16 @@ final class SortedSnapshot implements Snapshot {
     }
 
     synchronized void release() {
+        expiredFor = null;
+        dropViews();
+    }
+
+    private void dropViews() {
         View old = view;
         if (old != null) {
             view = null;
             old.version().release();
-            cursors.forEach(cursor -> cursor.version.release());
+            cursors.forEach(SortedCursor::detach);
             cursors.clear();
         }
     }

@@ -32,6 +32,7 @@ public final class SortedStorage implements Storage {
     private final TableFiles tables;
     private final Head head;
     private final Catalog catalog;
+    private final OldSnapshots oldSnapshots;
     private final Flusher flusher;
     private final Merges merges;
     private final Maintenance maintenance;
@@ -61,8 +62,9 @@ public final class SortedStorage implements Storage {
         tables = new TableFiles(folder, options, isDurable);
         head = new Head(folder, options.memory());
         catalog = new Catalog(tables, head, options.cipher());
-        flusher = new Flusher(tables, head, catalog);
-        merges = new Merges(tables, head, catalog, options);
+        oldSnapshots = new OldSnapshots(tables, head, options);
+        flusher = new Flusher(tables, head, catalog, oldSnapshots);
+        merges = new Merges(tables, head, catalog, oldSnapshots, options);
         maintenance = new Maintenance(this, head, catalog, flusher, merges, options);
     }
 
@@ -274,7 +276,9 @@ public final class SortedStorage implements Storage {
             work.run();
         } catch (IOException cause) {
             hasFailed = true;
-            throw Failures.ofWrite(folder, cause);
+            IbidException failure = Failures.ofWrite(folder, cause);
+            oldSnapshots.onWriteFailed();
+            throw failure;
         } catch (RuntimeException | Error failure) {
             hasFailed = true;
             noteIfDefect(failure);

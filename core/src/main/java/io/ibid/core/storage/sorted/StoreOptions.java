@@ -28,6 +28,11 @@ public record StoreOptions(
         return DiskThreshold.MEMTABLE_BYTES.cap(Math.min(memtableBytes, affordable));
     }
 
+    /** For the memtables that only old snapshots keep: four of them, and more where many stores make the memtables small. */
+    long retainedLimit() {
+        return Math.max(memory.allowanceBytes(), memory.shareBytes() / 8);
+    }
+
     long cacheLimit() {
         return TableThreshold.BLOCK_CACHE_BYTES.cap(memory.allowanceBytes() / 2);
     }

@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * The whole content of a store, in layers from the newest to the oldest.
  *
  * @param sequence counts writes: views with the same sequence have the same content, however it is laid out
+ * @param generation counts freezes, and so names the active memtable. The frozen one has the number before it
  * @param frozen the memtable that is being flushed, or an empty one
  */
-record View(long sequence, Memtable active, Memtable frozen, Version version) {
+record View(long sequence, long generation, Memtable active, Memtable frozen, Version version) {
 
     byte @Nullable [] get(byte[] key) {
         byte[] value = find(key, 0);

@@ -43,6 +43,9 @@ public final class Published implements AutoCloseable {
     private final ConcurrentHashMap<String, Metadata.Count> counts = new ConcurrentHashMap<>(1);
     private final AtomicInteger holders = new AtomicInteger(1);
 
+    /** The holders whose reads must not fail. The first is the store, until it publishes a newer state. */
+    private final AtomicInteger pins = new AtomicInteger(1);
+
     public Published(Image image, SystemRows systemRows) {
         this.image = image;
         this.systemRows = systemRows;
@@ -245,6 +248,20 @@ public final class Published implements AutoCloseable {
             now = holders.get();
         }
         return false;
+    }
+
+    /** As {@link #acquire}, for a holder that cannot start again on a newer state. Another pin must still be held. */
+    public Published pin() {
+        pins.incrementAndGet();
+        return acquire();
+    }
+
+    /** As {@link #close}, for a holder with a pin. Without pins the state may expire under its remaining readers. */
+    public void unpin() {
+        if (pins.decrementAndGet() == 0 && holders.get() > 1) {
+            image.snapshot().allowExpiry();
+        }
+        close();
     }
 
     private IbidException closed() {

@@ -8,6 +8,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.SnapshotExpiredException;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
@@ -308,6 +309,10 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     public void onStoreFailure(Session session, IbidException cause) {
         if (cause.code() != ErrorCode.STORE_CORRUPT && cause.code() != ErrorCode.STORE_BACKEND) {
             throw cause;
+        }
+        if (cause instanceof SnapshotExpiredException) {
+            session.fail(FaultCode.BUSY, "the snapshot that this session was sending has expired");
+            return;
         }
         log.error("Remote peer {} cannot be served: {}", session.name(), cause.getMessage());
         session.fail(FaultCode.BUSY, "this peer cannot read its own store", UNREADABLE_RETRY_MS);
