@@ -2,6 +2,7 @@ package io.ibid;
 
 import static io.ibid.peer.threshold.SdkThreshold.APP_SMALL_PEER_INFO_BYTES;
 
+import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -126,7 +127,7 @@ public final class DittoSmallPeerInfo {
         Closed.requireDeclared(database);
         try {
             Path folder = Objects.requireNonNull(file.getParent());
-            Files.createDirectories(folder);
+            DurableDirectory.create(folder);
             database.cipher().writeFile(file, json);
         } catch (IOException e) {
             throw new DittoException.IoException(

@@ -1,10 +1,13 @@
 package io.ibid.core.database;
 
 import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.PermanentStorageException;
+import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Store;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * Takes each write from its decision to its durable outcome. A write queues for the {@link WriteLock}. The holder decides and writes the change
@@ -28,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * ({@link ReadOnlyMode}). Each lock holder then first tries whether the storage has recovered, and an empty write does so every second.
  */
 public final class WritePath implements Writer {
+    private static final Logger LOG = Logs.of(WritePath.class);
+
     private static final long PROBE_INTERVAL_MS = 1_000;
     private static final String UNCONFIRMED_AT_CLOSE =
             "The database was closed before a write was confirmed; it may or may not be stored";
@@ -60,6 +66,7 @@ public final class WritePath implements Writer {
     }
 
     private final Store store;
+    private final Storage storage;
     private final Offload offload;
     private final WriteLock lock;
     private final TransactionWatch watch;
@@ -89,6 +96,7 @@ public final class WritePath implements Writer {
 
     WritePath(Env env, DatabaseConfig config, Store store, CommitPipeline.Publisher publisher) {
         this.store = store;
+        this.storage = env.durable();
         this.offload = env.offload();
         this.timers = env.timers();
         this.quota = new DiskQuota(config.identity().databaseId());
@@ -303,6 +311,19 @@ public final class WritePath implements Writer {
     public void makeReadOnly(Throwable cause) {
         readOnly.enter(
                 ReadOnlyMode.mayRecoverFrom(cause) ? new IllegalStateException(cause.getMessage(), cause) : cause);
+    }
+
+    /** Any thread but the loop's. Makes the database read-only if its files are gone, which otherwise only the next write would notice. */
+    public void verifyFiles() {
+        try {
+            if (!isStopped) {
+                storage.verifyFiles();
+            }
+        } catch (PermanentStorageException lost) {
+            readOnly.enter(lost);
+        } catch (IbidException e) {
+            LOG.debug("Verifying the files of the store failed: {}", e.getMessage());
+        }
     }
 
     /** Any thread. The last commit that is decided, even if it is not durable or only a recovery will finish it; 0 before the first write. */

@@ -38,6 +38,13 @@ public interface Storage extends AutoCloseable {
     void sync();
 
     /**
+     * Checks what each {@link #sync} checks, for a storage that nobody writes. Any thread but the loop's.
+     *
+     * @throws PermanentStorageException if its files were removed, moved or replaced
+     */
+    default void verifyFiles() {}
+
+    /**
      * Makes the removed and overwritten values of keys with these prefixes leave the storage's files soon. Waits until the request is durable, so
      * that the next process finishes it after a crash. Any thread but the loop's.
      */

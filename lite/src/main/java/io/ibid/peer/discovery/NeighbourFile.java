@@ -8,11 +8,11 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.stream.PeerAddress;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -20,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -125,7 +126,7 @@ public final class NeighbourFile {
                                 .toList()))
                 .build();
         try {
-            Files.createDirectories(file.toAbsolutePath().getParent());
+            DurableDirectory.create(Objects.requireNonNull(file.toAbsolutePath().getParent()));
             cipher.writeFile(file, Json.write(json).getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             log.warn("Cannot save the neighbours in {}; a restart will wait for multicast: {}", file, e.getMessage());

@@ -6,6 +6,7 @@ import java.io.RandomAccessFile;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,13 +17,23 @@ import org.jspecify.annotations.Nullable;
 final class DiskFile implements OpenFile {
     private final Path file;
     private final RandomAccessFile content;
+    private final KnownFile known;
+    private final Consumer<FilesLostException> onLost;
 
     /** Absent while the file is only read. */
     private @Nullable AsynchronousFileChannel disk;
 
-    DiskFile(Path file) throws IOException {
+    DiskFile(Path file, KnownFile known, Consumer<FilesLostException> onLost) throws IOException {
         this.file = file;
+        this.known = known;
+        this.onLost = onLost;
         content = new RandomAccessFile(file.toFile(), "rw");
+        try {
+            known.onOpened();
+        } catch (IOException e) {
+            content.close();
+            throw e;
+        }
     }
 
     private synchronized AsynchronousFileChannel openChannel() throws IOException {
@@ -48,9 +59,10 @@ final class DiskFile implements OpenFile {
 
     @Override
     public synchronized void write(long position, byte[] from, int length) throws IOException {
-        content.seek(position);
         openChannel(); // an fsync may miss the errors of writes from before its descriptor was opened
-        content.write(from, 0, length);
+        if (!known.write(content, position, from, length)) {
+            onLost.accept(known.lost("overwritten"));
+        }
     }
 
     @Override
@@ -65,6 +77,7 @@ final class DiskFile implements OpenFile {
 
     @Override
     public synchronized void close() throws IOException {
+        known.onClosed();
         try (AsynchronousFileChannel channel = disk) {
             content.close();
         }

@@ -5,32 +5,166 @@ import io.ibid.core.storage.file.OpenFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** A directory of the file system, which must exist. */
-public record DiskFolder(Path directory) implements Folder {
+/**
+ * A directory of the file system, which must exist. It notices what others do to it while a store is open there. Thread-safe.
+ *
+ * <p>Once the directory is no longer in its place, no file is opened or deleted. If only a file is lost, {@link #verify} fails but the directory stays
+ * usable, so that closing the store can still save what it has in memory.
+ */
+public final class DiskFolder implements Folder {
+    /** A write that follows a verification so closely is not worth another. Its fsync is verified in any case. */
+    private static final long FRESH_NS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private final Path directory;
+    private final boolean isDurable;
+
+    // Guarded by this.
+    private final Map<String, KnownFile> files = new HashMap<>();
+    private final ScanSchedule scans = new ScanSchedule();
+    private FolderFence.Check otherFiles = () -> {};
+
+    /** The directory at its first use. */
+    private volatile @Nullable FileStamp origin;
+
+    private volatile @Nullable FilesLostException displacement;
+    private volatile @Nullable FilesLostException loss;
+    private volatile long verifiedAtNs = System.nanoTime() - FRESH_NS;
+
+    public DiskFolder(Path directory) {
+        this(directory, true);
+    }
+
+    private DiskFolder(Path directory, boolean isDurable) {
+        this.directory = directory;
+        this.isDurable = isDurable;
+    }
+
+    /** For a store that confirms nothing. It may have no file open, and then not every file system keeps the directory's inode. */
+    public static DiskFolder scratch(Path directory) {
+        return new DiskFolder(directory, false);
+    }
+
+    public Path directory() {
+        return directory;
+    }
+
+    /** Adds the check of the files that native code keeps here to {@link #verify}. */
+    public synchronized void alsoVerify(FolderFence.Check check) {
+        otherFiles = check;
+    }
 
     @Override
     public List<String> names() throws IOException {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.map(file -> file.getFileName().toString()).toList();
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.map(file -> file.getFileName().toString()).toList();
         }
     }
 
     @Override
     public OpenFile open(String name) throws IOException {
-        return new DiskFile(directory.resolve(name));
+        requireInPlace();
+        Path path = directory.resolve(name);
+        KnownFile known;
+        synchronized (this) {
+            known = files.get(name);
+        }
+        if (known == null) {
+            known = new KnownFile(path);
+        } else if (FileStamp.of(path) == null) { // opening creates it, and an empty file would hide the loss
+            onLost(known.lost("removed or moved"));
+            known = new KnownFile(path);
+        }
+        OpenFile file = new DiskFile(path, known, this::onLost);
+        synchronized (this) {
+            files.put(name, known);
+        }
+        return file;
+    }
+
+    private void onLost(FilesLostException cause) {
+        if (loss == null) {
+            loss = cause;
+        }
     }
 
     @Override
     public void delete(String name) throws IOException {
+        requireInPlace();
+        synchronized (this) {
+            files.remove(name);
+        }
         Files.deleteIfExists(directory.resolve(name));
     }
 
     @Override
     public void force() throws IOException {
         DurableDirectory.sync(directory);
+    }
+
+    /** @throws FilesLostException if the path no longer leads to the directory that was opened, or if another process may have opened it */
+    public FileStamp requireInPlace() throws IOException {
+        FilesLostException earlier = displacement;
+        if (earlier != null) {
+            throw earlier;
+        }
+        try {
+            FolderFence.check(directory);
+            FileStamp now = FileStamp.of(directory);
+            FileStamp first = origin;
+            if (now == null || (isDurable && first != null && !first.isOfSameFile(now))) {
+                throw new FilesLostException("the store " + directory + " was removed, moved or replaced");
+            }
+            if (first == null) {
+                origin = now;
+            }
+            return now;
+        } catch (FilesLostException e) {
+            displacement = e;
+            throw e;
+        }
+    }
+
+    @Override
+    public void verify() throws IOException {
+        if (!isDurable) {
+            return;
+        }
+        try {
+            FileStamp now = requireInPlace();
+            FilesLostException earlier = loss;
+            if (earlier != null) {
+                throw earlier;
+            }
+            scanIfDue(now);
+            verifiedAtNs = System.nanoTime();
+        } catch (FilesLostException e) {
+            onLost(e);
+            throw e.toFailure();
+        }
+    }
+
+    @Override
+    public void verifyBeforeWrite() throws IOException {
+        if (System.nanoTime() - verifiedAtNs >= FRESH_NS || loss != null) {
+            verify();
+        }
+    }
+
+    private synchronized void scanIfDue(FileStamp now) throws IOException {
+        if (scans.isDue(now)) {
+            for (KnownFile file : files.values()) {
+                file.verify();
+            }
+            otherFiles.run();
+            scans.onScanned();
+        }
     }
 
     @Override

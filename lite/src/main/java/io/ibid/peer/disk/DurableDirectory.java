@@ -47,6 +47,7 @@ public final class DurableDirectory {
     }
 
     private static void create(Path directory, FileAttribute<?>... attributes) throws IOException {
+        FolderFence.check(directory);
         Path parent = directory.toAbsolutePath().getParent();
         if (Files.isDirectory(directory) || parent == null) {
             return;

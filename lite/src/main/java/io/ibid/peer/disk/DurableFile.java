@@ -23,6 +23,7 @@ public final class DurableFile {
      * @param secret readable by its owner alone, where the file system knows owners
      */
     public static void write(Path file, byte[] content, boolean secret) throws IOException {
+        FolderFence.check(file);
         Path partial = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(partial);
         if (secret) {
@@ -80,12 +81,14 @@ public final class DurableFile {
 
     /** Makes a file that must not be there yet, and its name durable. */
     public static void createEmpty(Path file) throws IOException {
+        FolderFence.check(file);
         Files.createFile(file);
         DurableDirectory.syncName(file);
     }
 
     /** Moves a synced file to its place and syncs the directory, without which the new name could be lost. */
     public static void move(Path from, Path to) throws IOException {
+        FolderFence.check(to);
         Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         DurableDirectory.syncName(to);
     }

@@ -43,7 +43,7 @@ public final class SortedEngine implements StoreEngine {
 
     @Override
     public Storage open(Path directory, Profile profile) {
-        return SortedStorage.open(create(directory), options(profile));
+        return SortedStorage.open(new DiskFolder(create(directory)), options(profile));
     }
 
     @Override
@@ -56,7 +56,7 @@ public final class SortedEngine implements StoreEngine {
 
     @Override
     public Storage scratch(Path directory) {
-        return SortedStorage.scratch(create(directory), options(Profile.SMALL));
+        return SortedStorage.scratch(DiskFolder.scratch(create(directory)), options(Profile.SMALL));
     }
 
     /** Needs no {@code version}, because the names of the tables give their order. */
@@ -88,7 +88,7 @@ public final class SortedEngine implements StoreEngine {
         }
     }
 
-    private static DiskFolder create(Path directory) {
+    private static Path create(Path directory) {
         Path absolute = directory.toAbsolutePath().normalize();
         try {
             DurableDirectory.create(absolute);
@@ -100,6 +100,6 @@ public final class SortedEngine implements StoreEngine {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND, "cannot open the store " + absolute + ": no permission to write there");
         }
-        return new DiskFolder(absolute);
+        return absolute;
     }
 }

@@ -4,6 +4,7 @@ import static io.ibid.peer.threshold.SdkThreshold.LOG_COLLECTION_BYTES;
 import static io.ibid.peer.threshold.SdkThreshold.LOG_EXPORT_BYTES;
 import static io.ibid.peer.threshold.SdkThreshold.LOG_EXPORT_TAIL_BYTES;
 
+import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.SealedLines;
 import java.io.BufferedInputStream;
@@ -92,6 +93,7 @@ final class LogFiles implements AutoCloseable {
     }
 
     private OutputStream open() throws IOException {
+        FolderFence.check(folder);
         Files.createDirectories(folder);
         Path current = folder.resolve(CURRENT);
         bytes = Files.exists(current) ? Files.size(current) : 0;
@@ -106,6 +108,7 @@ final class LogFiles implements AutoCloseable {
     }
 
     private void rotate(long filesMax) throws IOException {
+        FolderFence.check(folder);
         Path current = folder.resolve(CURRENT);
         List<Path> old = rotated();
         Path rotated = folder.resolve("ibid-" + STAMP.format(nextStamp(old)) + ".log.gz");

@@ -4,6 +4,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Json;
 import io.ibid.core.value.Value;
+import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.encryption.SealedFile;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.attachment.HeldContent;
@@ -57,7 +58,7 @@ final class LogRequests {
     private void answer(LogRequest request) throws IOException {
         Path folder = database.directory().resolve(LogRouter.FOLDER);
         Path archive = folder.resolve("archive.gz");
-        Files.createDirectories(folder);
+        DurableDirectory.create(folder);
         Files.deleteIfExists(archive); // of a process that was killed
         SealedFile file = SealedFile.temporary(archive, database.cipher().encrypts());
         try {

@@ -433,6 +433,7 @@ public final class OpenDatabase implements AutoCloseable {
 
     /** Whether the database rejects all writes until it is opened again, because its storage has failed. */
     public boolean isReadOnly() {
+        database.writer().verifyFiles();
         return database.writer().isReadOnly();
     }
 

@@ -27,7 +27,7 @@ final class Failures {
     static IbidException of(Path directory, String action, RocksDBException cause) {
         Status status = cause.getStatus();
         Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
-        String message = String.valueOf(cause.getMessage());
+        String message = PinnedDirectory.unpinned(String.valueOf(cause.getMessage()), directory);
         // The user chooses the path, so no word in it may count.
         String words = message.replace(directory.toString(), "");
         if (code == Status.Code.Corruption || code == Status.Code.NotFound || isEmptyTable(words)) {

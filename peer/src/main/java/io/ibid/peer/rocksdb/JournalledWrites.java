@@ -55,15 +55,15 @@ final class JournalledWrites implements Writes, Journal.Home {
     private final AtomicLong notedIngested = new AtomicLong();
 
     /** Brings in what the journal holds of earlier processes. */
-    JournalledWrites(Path directory, RocksDB database, Settings settings, FileLengths lengths, StoreSize size)
+    JournalledWrites(DiskFolder folder, RocksDB database, Settings settings, FileLengths lengths, StoreSize size)
             throws IOException {
-        this.directory = directory;
+        this.directory = folder.directory();
         this.database = database;
         this.unlogged = settings.unlogged;
         this.lengths = lengths;
         this.size = size;
         this.fileBytes = settings.journalFileBytes;
-        this.journal = new Journal(new DiskFolder(directory), settings.journalFileBytes, this);
+        this.journal = new Journal(folder, settings.journalFileBytes, this);
         try {
             if (!journal.recover(this::apply)) {
                 settleAll();

@@ -112,7 +112,9 @@ final class RocksBulkWrite implements BulkWrite {
     @Override
     public void close() {
         try {
-            deleteFiles(directory);
+            if (storage.isInPlace()) {
+                deleteFiles(directory);
+            }
         } catch (IOException cause) {
             log.warn(
                     "Deleting the files of a bulk write in {} failed, and will be retried: {}",

@@ -1,5 +1,6 @@
 package io.ibid.peer.rocksdb;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -8,17 +9,22 @@ import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FilesLostException;
 import io.ibid.peer.engine.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
+import org.slf4j.Logger;
 
 /**
  * A durable storage: one RocksDB with one column family in a directory of its own, and a journal beside it.
@@ -29,12 +35,16 @@ import org.rocksdb.RocksDBException;
  */
 public final class RocksStorage implements Storage {
 
+    private static final Logger LOG = Logs.of(RocksStorage.class);
+
     private enum Lifetime {
         DURABLE,
         SCRATCH
     }
 
     private final Path directory;
+    private final DiskFolder folder;
+    private final PinnedDirectory pinned;
     private final Lifetime lifetime;
     private final Settings settings;
     private final RocksDB database;
@@ -45,6 +55,8 @@ public final class RocksStorage implements Storage {
     private final StoreSize size;
     private final Gate gate;
     private final Set<RocksSnapshot> snapshots = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean isHalted = new AtomicBoolean();
 
     /** Whether something has failed since the last successful write. */
     private volatile boolean hasFailed;
@@ -72,6 +84,7 @@ public final class RocksStorage implements Storage {
         this.directory = directory.toAbsolutePath().normalize();
         gate = new Gate("the store " + this.directory);
         prepareDirectory();
+        folder = lifetime == Lifetime.DURABLE ? new DiskFolder(this.directory) : DiskFolder.scratch(this.directory);
         FileLengths lengths = new FileLengths(this.directory);
         try {
             lengths.load();
@@ -81,23 +94,34 @@ public final class RocksStorage implements Storage {
         }
         LogCheck.check(this.directory);
         NativeLibrary.load();
+        try {
+            pinned = PinnedDirectory.open(this.directory);
+        } catch (IOException cause) {
+            throw Failures.of(this.directory, "open", cause);
+        }
         settings = new Settings(profile);
         try {
-            database = RocksDB.open(settings.options, this.directory.toString());
+            database = RocksDB.open(settings.options, pinned.path().toString());
         } catch (RocksDBException cause) {
             settings.close();
+            pinned.close();
             throw Failures.of(this.directory, "open", cause);
         }
         size = new StoreSize(database, settings);
         try {
             RocksBulkWrite.deleteFiles(this.directory);
+            LiveFiles liveFiles = new LiveFiles(this.directory, database);
+            liveFiles.verify();
+            folder.requireInPlace();
+            folder.alsoVerify(liveFiles::verify);
             writes = switch (lifetime) {
-                case DURABLE -> new JournalledWrites(this.directory, database, settings, lengths, size);
+                case DURABLE -> new JournalledWrites(folder, database, settings, lengths, size);
                 case SCRATCH -> new ScratchWrites(this.directory, database, settings);
             };
         } catch (IOException | RuntimeException cause) {
             database.close();
             settings.close();
+            pinned.close();
             throw cause instanceof IOException e ? Failures.of(this.directory, "open", e) : (RuntimeException) cause;
         }
         reclaimer = new Reclaimer(this.directory, database, settings, writes::journalBytes, this::checkpoint);
@@ -180,23 +204,43 @@ public final class RocksStorage implements Storage {
 
     @Override
     public void deferMerges(boolean isDeferred) {
-        merges.setDeferred(isDeferred);
+        if (!isHalted.get()) {
+            merges.setDeferred(isDeferred);
+        }
     }
 
     @Override
     public void sync() {
-        change(writes::sync);
+        change(() -> {
+            writes.sync();
+            folder.verify();
+        });
+    }
+
+    @Override
+    public void verifyFiles() {
+        gate.enter();
+        try {
+            run(folder::verify);
+        } finally {
+            gate.leave();
+        }
     }
 
     @Override
     public void erase(List<byte[]> keyPrefixes) {
-        eraser.erase(keyPrefixes);
+        if (isInPlace()) {
+            eraser.erase(keyPrefixes);
+        }
     }
 
     /** For the reclaimer and the eraser, which stay outside the gate: closing stops them by itself. */
     private void checkpoint() {
         checkWritable();
-        run(writes::checkpoint);
+        run(() -> {
+            folder.requireInPlace();
+            writes.checkpoint();
+        });
     }
 
     interface Work {
@@ -207,7 +251,10 @@ public final class RocksStorage implements Storage {
         gate.enter();
         try {
             checkWritable();
-            run(work);
+            run(() -> {
+                folder.verifyBeforeWrite();
+                work.run();
+            });
         } catch (IbidException cause) {
             if (cause.code() == ErrorCode.STORE_CORRUPT) {
                 defect = cause;
@@ -223,15 +270,44 @@ public final class RocksStorage implements Storage {
             work.run();
         } catch (IOException cause) {
             hasFailed = true;
+            haltIfDisplaced();
             throw Failures.of(directory, "write to", cause);
         } catch (IbidException cause) {
-            hasFailed = true;
+            // After the loss of a file, the checkpoint at closing still saves what the memtable holds.
+            hasFailed |= !(cause.getCause() instanceof FilesLostException);
+            haltIfDisplaced();
             throw cause;
         } catch (RuntimeException | Error cause) {
             hasFailed = true;
             defect = cause;
             throw cause;
         }
+    }
+
+    boolean isInPlace() {
+        try {
+            folder.requireInPlace();
+            return true;
+        } catch (IOException e) {
+            return !(e instanceof FilesLostException);
+        }
+    }
+
+    /** Ends the flushes, compactions and deletions of RocksDB, and returns true, once the directory is not in its place. Reads continue. */
+    private boolean haltIfDisplaced() {
+        if (isInPlace()) {
+            return false;
+        }
+        if (isHalted.compareAndSet(false, true)) {
+            try {
+                database.disableFileDeletions();
+            } catch (RocksDBException cause) {
+                throw Failures.of(directory, "stop", cause);
+            } finally {
+                database.cancelAllBackgroundWork(false);
+            }
+        }
+        return true;
     }
 
     @Override
@@ -268,16 +344,23 @@ public final class RocksStorage implements Storage {
             throw new IllegalStateException(
                     "the store " + directory + " cannot close: " + snapshots.size() + " of its snapshots are open");
         }
-        try (settings;
-                database;
+        boolean isDisplaced = haltIfDisplaced();
+        // Closing RocksDB would write a manifest into the directory that has taken the name, so it is left open until
+        // the process ends.
+        boolean isAbandoned = isDisplaced && !pinned.followsRenames() && Files.exists(directory);
+        try (pinned;
+                Settings closedSettings = isAbandoned ? null : settings;
+                RocksDB closedDatabase = isAbandoned ? null : database;
                 writes;
                 reclaimer;
                 eraser) {
-            if (!hasFailed && lifetime == Lifetime.DURABLE) {
+            if (!isDisplaced && !hasFailed && lifetime == Lifetime.DURABLE) {
                 writes.checkpoint();
                 eraser.finish();
                 reclaimer.finish();
             }
+        } catch (NoSuchFileException lost) {
+            LOG.warn("The store {} keeps its journal, because the file {} is missing", directory, lost.getFile());
         } catch (IOException cause) {
             throw Failures.of(directory, "flush", cause);
         }

@@ -7,6 +7,7 @@ import io.ibid.core.value.Json;
 import io.ibid.core.value.MalformedException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.encryption.SealedLines;
 import java.io.ByteArrayOutputStream;
@@ -73,6 +74,7 @@ final class AuditFile {
     }
 
     private void replaceWith(ByteArrayOutputStream content) throws IOException {
+        FolderFence.check(folder);
         Path next = folder.resolve(path.getFileName() + ".new");
         try {
             try (FileOutputStream out = new FileOutputStream(next.toFile())) {
@@ -87,6 +89,7 @@ final class AuditFile {
     }
 
     void append(String line, boolean fsync) throws IOException {
+        FolderFence.check(folder);
         boolean isNew = !Files.exists(path);
         if (isNew) {
             DurableDirectory.create(folder);

@@ -90,6 +90,11 @@ public final class CachedStorage implements Storage {
     }
 
     @Override
+    public void verifyFiles() {
+        storage.verifyFiles();
+    }
+
+    @Override
     public void erase(List<byte[]> keyPrefixes) {
         storage.erase(keyPrefixes);
     }

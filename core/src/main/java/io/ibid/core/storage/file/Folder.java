@@ -23,6 +23,16 @@ public interface Folder {
     /** Returns once all earlier creations and deletions are durable. */
     void force() throws IOException;
 
+    /**
+     * Checks that a later process would find what was written here. A storage calls it after each fsync, before it confirms anything.
+     *
+     * @throws io.ibid.core.storage.PermanentStorageException if others have removed, moved or replaced the folder or a file that was opened
+     */
+    default void verify() throws IOException {}
+
+    /** As {@link #verify}, but it may trust a very recent result. */
+    default void verifyBeforeWrite() throws IOException {}
+
     /** How many more bytes the files may take. */
     long freeBytes();
 

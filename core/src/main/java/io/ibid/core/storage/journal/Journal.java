@@ -164,7 +164,8 @@ public final class Journal implements AutoCloseable {
             synchronized (writing) {
                 segments.close();
                 List<String> files = Segments.names(folder);
-                home.lengths().forget(files);
+                home.lengths()
+                        .forget(List.copyOf(home.lengths().noted().keySet())); // also one that others have removed
                 for (String file : files) {
                     folder.delete(file);
                 }

@@ -147,6 +147,7 @@ public final class SortedStorage implements Storage {
 
     /** Does all that can fail before the batch has any effect. */
     private void prepareWrite() throws IOException {
+        folder.verifyBeforeWrite();
         if (hasFailed) {
             catalog.resolveDoubt();
         }
@@ -257,7 +258,17 @@ public final class SortedStorage implements Storage {
                     checkpoint();
                 }
             }
+            folder.verify();
         });
+    }
+
+    @Override
+    public void verifyFiles() {
+        try {
+            folder.verify();
+        } catch (IOException cause) {
+            throw Failures.of(folder, "read", cause);
+        }
     }
 
     private void change(Work work) {

@@ -2,6 +2,7 @@ package io.ibid.core.sync.receive;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.threshold.SyncThreshold;
 
 /**
@@ -15,7 +16,10 @@ final class StorageRetry {
     private StorageRetry() {}
 
     static boolean isDue(Throwable failure, int earlierFailures) {
-        return failure instanceof IbidException e
+        boolean isPermanent =
+                failure instanceof PermanentStorageException || failure.getCause() instanceof PermanentStorageException;
+        return !isPermanent
+                && failure instanceof IbidException e
                 && (e.code() == ErrorCode.STORE_BACKEND || e.code() == ErrorCode.STORE_QUOTA)
                 && !SyncThreshold.STORAGE_BACKOFF_MS.isReachedBy(earlierFailures * DELAY_MS);
     }

@@ -8,7 +8,7 @@ import java.util.Locale;
  */
 public enum Cause {
     STORAGE_FAILED(
-            "Free disk space; writes and sync then resume by themselves. If the disk is damaged, repair it and restart the peer."),
+            "Free disk space; writes and sync then resume by themselves. If the disk is damaged, or files were removed or moved, repair that and restart the peer."),
     SYNC_STOPPED("Start sync, in the SDK with sync.start()."),
     NO_TRANSPORT(
             "Turn on discovery with --lan or --bluetooth, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),

@@ -79,6 +79,7 @@ public final class SyncDiagnosis implements SystemCollection {
     }
 
     private List<Finding> syncFindings() {
+        database.writer().verifyFiles();
         Throwable failure = database.writer().readOnlyCause();
         if (failure != null) {
             return List.of(new Finding(

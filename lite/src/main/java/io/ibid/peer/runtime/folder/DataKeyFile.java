@@ -1,6 +1,5 @@
 package io.ibid.peer.runtime.folder;
 
-import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.file.Damage;
@@ -15,16 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The file {@code ibid_encryption} and its copy: a folder's data key, wrapped by the user's key. They count only if the {@link FormatMarker} says
  * "encrypted".
  */
 final class DataKeyFile {
-    private static final Logger LOG = Logs.of(DataKeyFile.class);
-
     /** More than any scheme needs. */
     private static final int READ_BYTES = 4 << 10;
 
@@ -101,18 +98,22 @@ final class DataKeyFile {
         return KeyCopies.FILES.stream().anyMatch(name -> Files.exists(folder.resolve(name)));
     }
 
-    /** Rewrites the copy that is damaged, missing or outdated. The caller holds the folder's lock, and the key fits. */
-    static void repair(Path folder, EncryptionKey key) throws IOException {
-        byte[] wrapped = unwrap(folder, key).wrapped();
-        for (String name : KeyCopies.FILES) {
-            Path file = folder.resolve(name);
-            if (!Arrays.equals(read(file), wrapped)) {
-                boolean isUpgrade = name.equals(KeyCopies.FILES.getLast()) && !Files.exists(file);
-                DurableFile.write(file, wrapped, true);
-                if (!isUpgrade) {
-                    LOG.warn("The file {} was damaged, missing or outdated, and is restored from its copy", file);
-                }
-            }
+    /** What both files should hold. The key fits. */
+    static byte[] wrapped(Path folder, EncryptionKey key) {
+        return unwrap(folder, key).wrapped();
+    }
+
+    /** The files that are damaged, missing or outdated. */
+    static List<String> differing(Path folder, byte[] wrapped) {
+        return KeyCopies.FILES.stream()
+                .filter(name -> !Arrays.equals(read(folder.resolve(name)), wrapped))
+                .toList();
+    }
+
+    /** Rewrites the files that are damaged, missing or outdated. The caller holds the folder's lock. */
+    static void restore(Path folder, byte[] wrapped) throws IOException {
+        for (String name : differing(folder, wrapped)) {
+            DurableFile.write(folder.resolve(name), wrapped, true);
         }
     }
 

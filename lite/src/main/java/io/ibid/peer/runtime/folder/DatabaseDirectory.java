@@ -1,7 +1,6 @@
 package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.env.Blobs;
-import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.storage.MemoryStorage;
@@ -14,14 +13,12 @@ import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.engine.ProcessMemory;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
 
 /**
  * The directory of one database, locked while it is open: {@code ditto_store} holds documents and sync metadata,
@@ -29,8 +26,6 @@ import org.slf4j.Logger;
  * memory has a temporary one for blobs and key.
  */
 public final class DatabaseDirectory implements AutoCloseable {
-    private static final Logger LOG = Logs.of(DatabaseDirectory.class);
-
     /** The directory of the durable store. */
     public static final String STORE = "ditto_store";
 
@@ -69,7 +64,10 @@ public final class DatabaseDirectory implements AutoCloseable {
             StoreEngine engine = StoreKind.of(path).engine(cipher);
             this.deviceKey = DeviceKey.open(
                     path.resolve(AUTH), cipher, options.server() ? DeviceKey.IfLost.REFUSE : DeviceKey.IfLost.RENEW);
-            completeCopies();
+            FormatMarker.complete(path);
+            if (encryptionKey != null) {
+                releases.push(new DataKeyWatch(path, DataKeyFile.wrapped(path, encryptionKey))::close);
+            }
             FolderResidence residence = new FolderResidence(path.resolve(AUTH));
             ReplicaFolder.Marker replica = ReplicaFolder.marker(path);
             Residence place;
@@ -96,19 +94,6 @@ public final class DatabaseDirectory implements AutoCloseable {
         } catch (Throwable e) {
             close();
             throw e;
-        }
-    }
-
-    /** Restores the redundancy of the small files. The database opens without it, as on a full disk. */
-    private void completeCopies() {
-        try {
-            FormatMarker.complete(path);
-            if (encryptionKey != null) {
-                DataKeyFile.repair(path, encryptionKey);
-            }
-        } catch (IOException e) {
-            LOG.warn(
-                    "Completing the small files of {} failed, and is left to the next opening: {}", path, e.toString());
         }
     }
 

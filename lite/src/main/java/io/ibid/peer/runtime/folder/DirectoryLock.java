@@ -1,43 +1,57 @@
 package io.ibid.peer.runtime.folder;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.FileStamp;
+import io.ibid.peer.disk.FilesLostException;
+import io.ibid.peer.disk.FolderFence;
 import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
- * The right of one process to a directory: an exclusive lock of the system on {@code __ditto_lock}, which ends with the process however
- * it ends.
+ * The right of one process to a directory. It rests on two {@link LockFile}s, so that a second process is refused even if one was removed. Releases up
+ * to 0.3.0 know only {@code __ditto_lock}. Thread-safe.
  *
- * <p>POSIX also drops that lock when the process closes any descriptor of the file, as an app does that zips its open folder. So the
- * file names its {@link LockOwner} until it is closed, and a process that gets the system's lock still stays out while that owner lives.
+ * <p>Every process that opens the directory locks that file, and creates it if it must. So while its path leads to the file that this process holds,
+ * the directory is in its place and has no other writer. The {@link FolderFence} checks that. A file that is merely absent has let nobody in, and is
+ * created again. If another has taken its place, this process stops writing for good.
  */
 final class DirectoryLock implements AutoCloseable {
+    private static final Logger LOG = Logs.of(DirectoryLock.class);
+
     private static final String FILE = "__ditto_lock";
+    private static final String SECOND_FILE = "ibid_owner";
 
-    /** The one byte that is locked. It lies behind the text, because Windows lets nobody else read locked bytes. */
-    private static final long LOCKED_BYTE = 1L << 30;
-
-    /** The directories that this process has locked. Asked first, because a refused attempt that opens the file drops the system's lock. */
+    /** The directories that this process has locked. Asked first, because a refused attempt that opens a file drops the system's lock. */
     private static final Set<Path> LOCKED_HERE = ConcurrentHashMap.newKeySet();
 
     private final Path directory;
-    /** Not a {@code FileChannel}, which an interrupt of the calling thread would close. */
-    private final RandomAccessFile content;
+    private final Path real;
+    private final FileStamp origin;
+    private final LockFile second;
+    private final FolderFence fence;
 
-    private final FileLock lock;
+    // Guarded by this.
+    private LockFile first;
+    private @Nullable FilesLostException loss;
+    private boolean isClosed;
 
-    private DirectoryLock(Path directory, RandomAccessFile content, FileLock lock) {
-        this.lock = lock;
+    private DirectoryLock(Path directory, Path real, FileStamp origin, LockFile first, LockFile second) {
         this.directory = directory;
-        this.content = content;
+        this.real = real;
+        this.origin = origin;
+        this.first = first;
+        this.second = second;
+        this.fence = FolderFence.around(directory, this::requireHeld);
     }
 
     /**
@@ -46,85 +60,117 @@ final class DirectoryLock implements AutoCloseable {
      * @throws IbidException {@code store/persistence-directory-locked} when another process or this one has it open
      */
     static DirectoryLock acquire(Path directory) {
-        FileTree.create(directory);
-        Path file = directory.resolve(FILE);
+        if (!Files.isDirectory(directory)) {
+            requireUnlockedHere(directory);
+            FileTree.create(directory);
+        }
         try {
             Path real = directory.toRealPath();
             if (!LOCKED_HERE.add(real)) {
-                throw inUse(directory, "this process");
+                throw LockFile.inUse(directory, "this process");
             }
-            boolean acquired = false;
             try {
-                DirectoryLock held = lock(directory, real, file);
-                acquired = true;
-                return held;
-            } finally {
-                if (!acquired) {
-                    LOCKED_HERE.remove(real);
-                }
+                return lock(directory, real);
+            } catch (IOException | RuntimeException | Error e) {
+                LOCKED_HERE.remove(real);
+                throw e;
             }
         } catch (IOException e) {
-            throw new IbidException(ErrorCode.STORE_BACKEND, "Cannot lock " + file + ": " + e.getMessage(), e);
+            throw new IbidException(
+                    ErrorCode.STORE_BACKEND, "Cannot lock " + directory.resolve(FILE) + ": " + e.getMessage(), e);
         }
     }
 
-    private static DirectoryLock lock(Path directory, Path real, Path file) throws IOException {
-        RandomAccessFile content = new RandomAccessFile(file.toFile(), "rw");
+    /** The instance whose directory has disappeared must be closed first. */
+    private static void requireUnlockedHere(Path directory) {
+        if (LOCKED_HERE.contains(directory.toAbsolutePath().normalize())) {
+            throw LockFile.inUse(directory, "this process");
+        }
+    }
+
+    /** The second file comes first, so that a process which is refused does not create the other, and so does not stop its owner. */
+    private static DirectoryLock lock(Path directory, Path real) throws IOException {
+        LockFile second = LockFile.acquire(directory, SECOND_FILE);
         try {
-            FileLock lock = tryLock(content);
-            LockOwner owner = LockOwner.read(content);
-            if (lock == null || (owner != null && owner.stillHolds(file))) {
-                throw inUse(directory, owner == null ? "another process" : owner.toString());
-            }
-            LockOwner.write(content, LockOwner.thisProcess(file));
-            return new DirectoryLock(real, content, lock);
+            FileStamp origin = FileStamp.require(directory);
+            return new DirectoryLock(directory, real, origin, LockFile.acquire(directory, FILE), second);
         } catch (IOException | RuntimeException | Error e) {
-            content.close();
+            second.close();
             throw e;
         }
     }
 
-    private static IbidException inUse(Path directory, String owner) {
-        return new IbidException(
-                ErrorCode.STORE_DIRECTORY_LOCKED,
-                "The directory " + directory + " is in use by " + owner
-                        + "; only one process at a time can open a database");
+    private void requireHeld() throws IOException {
+        if (verifyOrLockAgain()) {
+            LOG.warn("The lock file in {} was removed while the database was open, and is created again", directory);
+        }
     }
 
-    private static @Nullable FileLock tryLock(RandomAccessFile content) throws IOException {
-        try {
-            return content.getChannel().tryLock(LOCKED_BYTE, 1, false);
-        } catch (OverlappingFileLockException e) { // a copy of this class in another class loader has it
-            return null;
+    /** Returns whether the file had to be created again. */
+    private synchronized boolean verifyOrLockAgain() throws IOException {
+        if (loss == null && !isClosed) {
+            FileStamp now = FileStamp.of(first.path());
+            if (first.stamp().isOfSameFile(now)) {
+                return false;
+            }
+            if (!origin.isOfSameFile(FileStamp.of(directory))) {
+                loss = new FilesLostException("the folder " + directory + " was removed, moved or replaced");
+            } else if (now != null || !tryToLockAgain()) {
+                loss = new FilesLostException(
+                        "the lock file " + first.path() + " was removed or replaced, which admits other processes,");
+            }
         }
+        if (loss != null) {
+            throw loss;
+        }
+        return !isClosed;
+    }
+
+    /** Not if the second file is gone as well, as while somebody empties the folder. */
+    private boolean tryToLockAgain() throws IOException {
+        if (!second.stamp().isOfSameFile(FileStamp.of(second.path()))) {
+            return false;
+        }
+        LockFile removed = first;
+        try {
+            Files.createFile(removed.path());
+            first = LockFile.acquire(directory, FILE);
+        } catch (FileAlreadyExistsException | IbidException overtaken) {
+            return false;
+        }
+        removed.close();
+        return true;
     }
 
     /**
-     * Releases the lock and deletes its file. POSIX deletes it while it is still locked, so that no new owner loses its file. Windows deletes
+     * Releases the lock and deletes its files. POSIX deletes them while they are still locked, so that no new owner loses its file. Windows deletes
      * only closed files, and therefore never that of a new owner. A file that stays keeps nobody out.
      */
-    void closeAndDelete() {
-        File file = directory.resolve(FILE).toFile();
-        boolean isDeleted = file.delete();
+    synchronized void closeAndDelete() {
+        List<File> undeleted = loss != null
+                ? List.of()
+                : List.of(first.path().toFile(), second.path().toFile()).stream()
+                        .filter(file -> !file.delete())
+                        .toList();
         close();
-        if (!isDeleted) {
-            boolean unused = file.delete();
-        }
+        undeleted.forEach(File::delete);
     }
 
     /** Idempotent. */
     @Override
-    public void close() {
-        if (!lock.channel().isOpen()) {
+    public synchronized void close() {
+        if (isClosed) {
             return;
         }
-        try (content) {
-            LockOwner.write(content, null);
+        isClosed = true;
+        fence.close();
+        try (second) {
+            first.close();
         } catch (IOException e) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND, "Cannot release the lock of " + directory + ": " + e.getMessage(), e);
         } finally {
-            LOCKED_HERE.remove(directory);
+            LOCKED_HERE.remove(real);
         }
     }
 }

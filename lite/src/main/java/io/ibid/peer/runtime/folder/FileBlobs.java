@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
+import io.ibid.peer.disk.FolderFence;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -124,6 +125,7 @@ final class FileBlobs implements BlobFiles {
     @Override
     public void delete(String name) {
         try {
+            FolderFence.check(directory);
             Files.deleteIfExists(file(name));
             Files.deleteIfExists(partialFile(name));
         } catch (IOException e) {
@@ -151,6 +153,7 @@ final class FileBlobs implements BlobFiles {
             return;
         }
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            FolderFence.check(directory);
             for (Path file : files) {
                 String name = file.getFileName().toString();
                 boolean isKept = name.endsWith(PARTIAL)

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FolderFence;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ public final class FileTree {
             return;
         }
         try (Stream<Path> walk = Files.walk(root)) {
+            FolderFence.check(root);
             List<Path> deepestFirst = walk.sorted(Comparator.reverseOrder()).toList();
             for (Path path : deepestFirst) {
                 Files.deleteIfExists(path);

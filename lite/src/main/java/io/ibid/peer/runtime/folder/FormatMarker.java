@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.folder;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.DurableFile;
@@ -8,12 +9,15 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
 
 /**
  * The file {@code ibid_format} that says what a directory holds, so that it is rejected before anything in it is touched. {@link MarkerText} is
  * its content, and {@link MarkerRepair} rebuilds it. Releases 0.1.0 and 0.2.0 reject every format but that of RocksDB, and quote it in their error.
  */
 final class FormatMarker {
+    private static final Logger LOG = Logs.of(FormatMarker.class);
+
     static final String FILE = "ibid_format";
 
     /** The marker's name while a {@link DatabaseDeletion} is in progress. A rename needs no free space. */
@@ -130,11 +134,18 @@ final class FormatMarker {
     }
 
     /** Adds the checksum to the intact marker of an earlier release, and removes that of a deletion which such a release has overtaken. */
-    static void complete(Path directory) throws IOException {
-        Files.deleteIfExists(directory.resolve(DELETING_FILE));
-        MarkerText text = read(directory);
-        if (text.condition() == MarkerText.Condition.UNCHECKED) {
-            DurableFile.write(directory.resolve(FILE), MarkerText.encode(text.format(), text.databaseId()), false);
+    static void complete(Path directory) {
+        try {
+            Files.deleteIfExists(directory.resolve(DELETING_FILE));
+            MarkerText text = read(directory);
+            if (text.condition() == MarkerText.Condition.UNCHECKED) {
+                DurableFile.write(directory.resolve(FILE), MarkerText.encode(text.format(), text.databaseId()), false);
+            }
+        } catch (IOException e) { // a full disk must not prevent the opening
+            LOG.warn(
+                    "Adding a checksum to {} failed, and is left to the next opening: {}",
+                    directory.resolve(FILE),
+                    e.toString());
         }
     }
 

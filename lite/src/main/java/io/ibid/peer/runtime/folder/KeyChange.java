@@ -89,7 +89,7 @@ public final class KeyChange {
             return Outcome.ENCRYPTED;
         }
         if (DataKeyFile.fits(folder, key)) {
-            DataKeyFile.repair(folder, key);
+            DataKeyFile.restore(folder, DataKeyFile.wrapped(folder, key));
             DurableDirectory.sync(folder); // after a kill, the caller may now discard the old key
             return Outcome.UNCHANGED;
         }

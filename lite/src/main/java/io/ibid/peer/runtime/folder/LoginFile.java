@@ -2,6 +2,7 @@ package io.ibid.peer.runtime.folder;
 
 import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.DurableDirectory;
+import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.transport.login.LoginStore;
 import java.io.IOException;
@@ -35,6 +36,7 @@ public record LoginFile(Path file, DataCipher cipher) implements LoginStore {
 
     @Override
     public void delete() throws IOException {
+        FolderFence.check(file);
         Files.deleteIfExists(file);
         DurableDirectory.sync(Objects.requireNonNull(file.getParent()));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.testkit.Command;
 import java.io.IOException;
@@ -63,6 +64,18 @@ final class DirectoryLockTest {
         }
         Files.write(file, whileOpen); // a backup of the open folder is put back
         DirectoryLock.acquire(directory).close();
+    }
+
+    @Test
+    @Tag("slow")
+    @DisabledOnOs(OS.WINDOWS)
+    void another_process_is_refused_although_the_lock_file_is_gone() throws Exception {
+        try (DirectoryLock first = DirectoryLock.acquire(folder)) {
+            Files.delete(folder.resolve("__ditto_lock"));
+            assertThat(lockInChild(folder))
+                    .contains("in use by process " + ProcessHandle.current().pid());
+            FolderFence.check(folder);
+        }
     }
 
     @Test

@@ -1,0 +1,61 @@
+package io.ibid.peer.disk;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/**
+ * Keeps this process from writing into a folder that only has the name of one that it has locked. Files are opened by their path, and after a
+ * rename that path may lead into another folder. So whoever creates, replaces or deletes a file passes {@link #check} first. Thread-safe.
+ */
+public final class FolderFence implements AutoCloseable {
+    private static final Map<Path, List<FolderFence>> FENCES = new ConcurrentHashMap<>();
+
+    /** A condition for writing below a folder. It runs before each confirmation, so it must be cheap. The log's files pass it too, so it holds no lock while it logs. */
+    @FunctionalInterface
+    public interface Check {
+        /** @throws FilesLostException if the condition is broken for good */
+        void run() throws IOException;
+    }
+
+    private final Path folder;
+    private final Check check;
+
+    private FolderFence(Path folder, Check check) {
+        this.folder = folder;
+        this.check = check;
+    }
+
+    /** The check guards all paths below the folder until the fence is closed. Earlier fences are checked first. */
+    public static FolderFence around(Path folder, Check check) {
+        FolderFence fence = new FolderFence(folder.toAbsolutePath().normalize(), check);
+        FENCES.merge(
+                fence.folder,
+                List.of(fence),
+                (earlier, added) ->
+                        Stream.concat(earlier.stream(), added.stream()).toList());
+        return fence;
+    }
+
+    /** Passes for a path outside all fences. */
+    public static void check(Path path) throws IOException {
+        for (Path folder = path.toAbsolutePath().normalize(); folder != null; folder = folder.getParent()) {
+            for (FolderFence fence : FENCES.getOrDefault(folder, List.of())) {
+                fence.check.run();
+            }
+        }
+    }
+
+    /** Idempotent. */
+    @Override
+    public void close() {
+        FENCES.computeIfPresent(folder, (path, fences) -> {
+            List<FolderFence> others =
+                    fences.stream().filter(fence -> !fence.equals(this)).toList();
+            return others.isEmpty() ? null : others;
+        });
+    }
+}

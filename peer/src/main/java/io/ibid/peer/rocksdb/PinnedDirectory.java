@@ -1,0 +1,100 @@
+package io.ibid.peer.rocksdb;
+
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import java.io.IOException;
+import java.nio.channels.AsynchronousFileChannel;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The path by which RocksDB reaches its directory. RocksDB creates and deletes files by their path, on its own threads and while it closes, so after
+ * a rename it would write into whatever has taken the name. On Linux it therefore gets the path of an open descriptor, which follows the directory.
+ */
+final class PinnedDirectory implements AutoCloseable {
+    private static final Path DESCRIPTORS = Path.of("/proc/self/fd");
+    private static final Pattern PINNED = Pattern.compile(DESCRIPTORS + "/[0-9]+");
+
+    /** RocksDB tells by their paths which stores this process has open, and pinned paths always differ. */
+    private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+
+    private final Path real;
+    private final Path path;
+    private final @Nullable AsynchronousFileChannel descriptor;
+
+    private PinnedDirectory(Path real, Path path, @Nullable AsynchronousFileChannel descriptor) {
+        this.real = real;
+        this.path = path;
+        this.descriptor = descriptor;
+    }
+
+    /** @throws IbidException {@code store/persistence-directory-locked} if this process has the store open */
+    static PinnedDirectory open(Path directory) throws IOException {
+        Path real = directory.toRealPath();
+        if (!OPEN.add(real)) {
+            throw new IbidException(
+                    ErrorCode.STORE_DIRECTORY_LOCKED,
+                    "cannot open the store " + directory + ": it is open elsewhere in this process");
+        }
+        try {
+            return Files.isDirectory(DESCRIPTORS) ? pin(real, directory) : new PinnedDirectory(real, directory, null);
+        } catch (IOException | RuntimeException e) {
+            OPEN.remove(real);
+            throw e;
+        }
+    }
+
+    /** Java does not tell a descriptor's number, so it is searched for. If another thread has the directory open too, it stays unknown. */
+    private static PinnedDirectory pin(Path real, Path directory) throws IOException {
+        AsynchronousFileChannel descriptor = AsynchronousFileChannel.open(directory, StandardOpenOption.READ);
+        Path found = null;
+        int matches = 0;
+        try (DirectoryStream<Path> links = Files.newDirectoryStream(DESCRIPTORS, link -> leadsTo(link, directory))) {
+            for (Path link : links) {
+                found = link;
+                matches++;
+            }
+        } catch (IOException | DirectoryIteratorException notReadable) {
+            matches = 0;
+        }
+        return new PinnedDirectory(real, found != null && matches == 1 ? found : directory, descriptor);
+    }
+
+    private static boolean leadsTo(Path link, Path directory) {
+        try {
+            return Files.isSameFile(link, directory);
+        } catch (IOException closedMeanwhile) {
+            return false;
+        }
+    }
+
+    /** A message of RocksDB with the path that the user knows. */
+    static String unpinned(String message, Path directory) {
+        return PINNED.matcher(message).replaceAll(Matcher.quoteReplacement(directory.toString()));
+    }
+
+    Path path() {
+        return path;
+    }
+
+    boolean followsRenames() {
+        return path.startsWith(DESCRIPTORS);
+    }
+
+    @Override
+    public void close() {
+        try (descriptor) {
+            OPEN.remove(real);
+        } catch (IOException cause) {
+            throw Failures.of(real, "close", cause);
+        }
+    }
+}
