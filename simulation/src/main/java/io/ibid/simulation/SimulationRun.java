@@ -1,5 +1,7 @@
 package io.ibid.simulation;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
@@ -11,12 +13,16 @@ import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.fault.Faults;
+import io.ibid.simulation.fault.FileFaults;
 import io.ibid.simulation.fault.Restores;
 import io.ibid.simulation.fault.Roaming;
 import io.ibid.simulation.fault.Storm;
 import io.ibid.simulation.machine.Cluster;
+import io.ibid.simulation.machine.FileDisk;
 import io.ibid.simulation.machine.Machine;
+import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.RunTuning;
 import io.ibid.simulation.machine.SimulatedPeer;
@@ -66,6 +72,8 @@ import org.jspecify.annotations.Nullable;
 public final class SimulationRun implements Cluster {
     private static final int CROWD_WATCHED_ONE_IN = 20;
     private static final double RESTORES_PER_PEER_AND_SECOND = 0.3;
+    private static final double FILE_FAULTS_PER_PEER_AND_SECOND = 0.4;
+    private static final long REOPENING_US = 500_000;
     private static final double SHOP_ACTIONS_PER_PEER_AND_SECOND = 0.7;
     private static final double MOVES_PER_PEER_AND_SECOND = 0.1;
     private static final long INSPECTION_US = 500_000;
@@ -87,6 +95,8 @@ public final class SimulationRun implements Cluster {
     private final MessageLog seen = new MessageLog();
     private final ClusterOracle judgement;
     private final Faults faults;
+    private final @Nullable FileFaults fileFaults;
+    private final Inspection inspection = new Inspection();
     private final SubscriptionChanges turnover;
     private final @Nullable Shop shop;
     private final @Nullable Roaming roaming;
@@ -176,7 +186,10 @@ public final class SimulationRun implements Cluster {
             peer.release = plan.release(i);
             peer.powerProfile = plan.isInBackground(i) ? "BACKGROUND" : "FOREGROUND";
             if (plan.schedule() == null) {
-                peer.interceptor = () -> new AntiEntropyFilter(oracle, peer);
+                peer.interceptor = () -> new AntiEntropyFilter(oracle, peer, inspection);
+            }
+            if (plan.isOnFiles(i)) {
+                peer.useFiles(inspection);
             }
             peers.add(peer);
         }
@@ -186,6 +199,9 @@ public final class SimulationRun implements Cluster {
         }
         this.judgement = new ClusterOracle(plan.conditions(), oracle, peers);
         this.faults = new Faults(this, plan.traffic(), random.split());
+        this.fileFaults = plan.damagesFiles()
+                ? new FileFaults(this, faults, plan.population().servers()::get, random.split())
+                : null;
         this.turnover = new SubscriptionChanges(
                 this, plan.population(), plan.traffic(), guarantees, plan.isOrdered(), random.split());
         this.shop = plan.isShop() ? openShop() : null;
@@ -214,7 +230,7 @@ public final class SimulationRun implements Cluster {
 
     private void inspectRegularly(ShopOracle shopOracle) {
         time.after(busy ? INSPECTION_US : QUIET_US, () -> {
-            shopOracle.inspect();
+            inspection.run(shopOracle::inspect);
             inspectRegularly(shopOracle);
         });
     }
@@ -361,9 +377,9 @@ public final class SimulationRun implements Cluster {
     }
 
     private boolean isAnythingStaged() {
-        return peers.stream()
+        return inspection.get(() -> peers.stream()
                 .map(SimulatedPeer::process)
-                .anyMatch(process -> process != null && process.stagedBytes() > 0);
+                .anyMatch(process -> process != null && process.stagedBytes() > 0));
     }
 
     private List<String> syncState() {
@@ -391,6 +407,10 @@ public final class SimulationRun implements Cluster {
         }
         if (roaming != null) {
             repeat(MOVES_PER_PEER_AND_SECOND * plan.peers(), roaming::happen);
+        }
+        if (fileFaults != null) {
+            double perPeer = FILE_FAULTS_PER_PEER_AND_SECOND / (plan.hasRadios() ? 10 : 1);
+            repeat(perPeer * plan.peers(), () -> fileFaults.happen(any()));
         }
         if (plan.restoresFolders()) {
             Restores restores = new Restores(this, random.split());
@@ -449,8 +469,14 @@ public final class SimulationRun implements Cluster {
         if (!plan.population().servers().get(number)) {
             guarantees.subscribed(number).forEach(query -> queries.add(query.query()));
         }
-        SimulatedPeer.Process process = peer.start(neighbours, queries, guarantees.scopes(number));
-        process.database().listen(commit -> published(peer, commit));
+        SimulatedPeer.Process process;
+        try {
+            process = peer.start(neighbours, queries, guarantees.scopes(number));
+        } catch (IbidException failure) {
+            startAgainLater(peer, failure);
+            return;
+        }
+        process.database().listen(commit -> inspection.run(() -> published(peer, commit)));
         indexes.begin(process.database().indexing());
         if (shop != null) {
             shop.day.started(peer, process.database());
@@ -460,6 +486,25 @@ public final class SimulationRun implements Cluster {
             watching.add(new ObserverOracle(
                     peer, collections.get(random.nextInt(collections.size())), time, random.split()));
         }
+        inspection.run(() -> started(peer, process));
+    }
+
+    /** Only a fault that passes may keep a peer from opening its store, and it must not be reported as damage. */
+    private void startAgainLater(SimulatedPeer peer, IbidException failure) {
+        FileDisk files = peer.files();
+        if (files == null || !files.wasTroubled() || failure.code() != ErrorCode.STORE_BACKEND) {
+            throw new Violation("I20", failure);
+        }
+        trace.add(peer.address(), "failed", String.valueOf(failure.getMessage()));
+        time.after(REOPENING_US, () -> {
+            if (peer.process() == null) {
+                start(peer);
+            }
+        });
+    }
+
+    private void started(SimulatedPeer peer, SimulatedPeer.Process process) {
+        int number = peer.number();
         try (Published state = process.database().published()) {
             trace.add(
                     peer.address(),
@@ -587,23 +632,39 @@ public final class SimulationRun implements Cluster {
                                 if (cause instanceof Violation found) {
                                     throw found;
                                 }
+                                retractIfRejected(
+                                        peer, process.database().store().head());
                             }
                             done.run();
                         });
     }
 
     private Change decide(int peer, User user, Head head, Transaction transaction, Consumer<Transaction> writes) {
+        retractIfRejected(peers.get(peer), head);
         writes.accept(transaction);
         Change change = transaction.seal();
         // A write that the disk rejects must leave no trace, so the oracle does not know it.
-        if (change instanceof Change.Local local && !peers.get(peer).disk().rejectsWrites()) {
-            if (shop == null) {
-                oracle.decided(peer, head, local);
-            } else {
-                shop.oracle.decided(peer, user, head, local);
-            }
+        boolean isRejected = peers.get(peer).anyDisk() instanceof PowerCutStorage disk && disk.rejectsWrites();
+        if (change instanceof Change.Local local && !isRejected) {
+            inspection.run(() -> {
+                if (shop == null) {
+                    oracle.decided(peer, head, local);
+                } else {
+                    shop.oracle.decided(peer, user, head, local);
+                }
+            });
         }
         return change;
+    }
+
+    /** Whether files reject a write shows only after its decision. */
+    private void retractIfRejected(SimulatedPeer peer, Head head) {
+        SimulatedPeer.Process process = peer.process();
+        if (peer.files() != null
+                && process != null
+                && !process.database().store().hasUnfinishedWrite()) {
+            inspection.run(() -> oracle.retractIfRejected(peer.number(), head));
+        }
     }
 
     private void changeIndex() {
@@ -622,13 +683,19 @@ public final class SimulationRun implements Cluster {
             roaming.settle();
         }
         turnover.calm(shop != null);
+        if (fileFaults != null) {
+            fileFaults.calm();
+        }
         for (SimulatedPeer peer : peers) {
-            if (peer.disk().isRefusing()) {
+            if (peer.anyDisk() instanceof PowerCutStorage disk && disk.isRefusing()) {
                 peer.die(false);
             }
             if (peer.process() == null && !isAbsent(peer)) {
                 start(peer);
             }
+        }
+        if (fileFaults != null) {
+            fileFaults.readAll();
         }
     }
 

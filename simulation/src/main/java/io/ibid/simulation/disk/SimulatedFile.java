@@ -2,9 +2,12 @@ package io.ibid.simulation.disk;
 
 import io.ibid.core.storage.SortedArrays;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** The content of a file in the system's cache, and on the disk. Its arrays never change, so copies share them. */
 final class SimulatedFile {
@@ -16,6 +19,9 @@ final class SimulatedFile {
     private final List<byte[][]> sectors = new ArrayList<>();
 
     private final BitSet dirty = new BitSet();
+    /** By position: the bits that differ from what was written. A write heals them. */
+    private final TreeMap<Integer, Integer> flips = new TreeMap<>();
+
     private int length;
     private int durableLength;
 
@@ -39,7 +45,29 @@ final class SimulatedFile {
         return count;
     }
 
+    /** Applies the flipped bits to what {@link #read} has returned. */
+    void showFlips(long position, byte[] read, int count) {
+        if (count > 0) {
+            flips.subMap((int) position, (int) position + count)
+                    .forEach((at, bits) -> read[at - (int) position] ^= bits.byteValue());
+        }
+    }
+
+    void flip(int position, int bit) {
+        flips.merge(position, 1 << bit, (earlier, later) -> earlier.equals(later) ? null : earlier ^ later);
+    }
+
+    /** The position of the first flipped bit; -1 if there is none. */
+    int firstFlip() {
+        return flips.isEmpty() ? -1 : flips.firstKey();
+    }
+
+    int durableLength() {
+        return durableLength;
+    }
+
     void write(int position, byte[] from, int count) {
+        flips.subMap(position, position + count).clear();
         for (int done = 0; done < count; ) {
             int at = position + done;
             int sector = at / SECTOR_BYTES;
@@ -71,14 +99,20 @@ final class SimulatedFile {
         SimulatedFile copy = new SimulatedFile();
         copy.sectors.addAll(sectors);
         copy.dirty.or(dirty);
+        copy.flips.putAll(flips);
         copy.length = length;
         copy.durableLength = durableLength;
         return copy;
     }
 
-    /** Keeps none, all, most or any of the writes since the last fsync, sector by sector. */
-    SimulatedFile afterPowerCut(Random random) {
+    /**
+     * Keeps none, all, most or any of the writes since the last fsync, sector by sector.
+     *
+     * @param tears whether one of those sectors may be left half written
+     */
+    SimulatedFile afterPowerCut(Random random, boolean tears) {
         SimulatedFile left = new SimulatedFile();
+        left.flips.putAll(flips);
         int luck = random.nextInt(4);
         int cut = random.nextInt(durableLength, length + 1) / SECTOR_BYTES * SECTOR_BYTES;
         left.length = random.nextBoolean() ? length : Math.max(durableLength, cut);
@@ -88,6 +122,25 @@ final class SimulatedFile {
             int kept = keepsLast ? contents.length - 1 : luck == 0 ? 0 : random.nextInt(contents.length);
             left.sectors.add(new byte[][] {contents[kept]});
         }
+        if (tears) {
+            tearOneSector(left, random);
+        }
         return left;
+    }
+
+    /** The sector has new bytes up to some point. Behind it are the old ones, or noise where it held only zeros. */
+    private void tearOneSector(SimulatedFile left, Random random) {
+        int[] unsynced = IntStream.range(0, left.sectors.size())
+                .filter(sector -> sectors.get(sector).length > 1)
+                .toArray();
+        if (unsynced.length > 0) {
+            int sector = unsynced[random.nextInt(unsynced.length)];
+            byte[] torn = sectors.get(sector)[0].clone();
+            if (Arrays.equals(torn, ZEROS) && random.nextBoolean()) {
+                random.nextBytes(torn);
+            }
+            System.arraycopy(cached(sector), 0, torn, 0, random.nextInt(SECTOR_BYTES));
+            left.sectors.set(sector, new byte[][] {torn});
+        }
     }
 }

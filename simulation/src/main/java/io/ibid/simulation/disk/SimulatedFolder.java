@@ -14,10 +14,12 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * A folder in memory that can lose power, fill up and fail. It also enforces what a browser demands: a file is not opened twice, nor deleted
+ * A folder in memory that can lose power, fill up, fail and be damaged. It also enforces what a browser demands: a file is not opened twice, nor deleted
  * while it is open. Thread-safe.
  */
 public final class SimulatedFolder implements Folder {
+    public static final int SECTOR_BYTES = SimulatedFile.SECTOR_BYTES;
+
     /** The calls that change the disk. */
     public enum Operation {
         WRITE,
@@ -36,15 +38,30 @@ public final class SimulatedFolder implements Folder {
         boolean before(Operation operation, String file) throws IOException;
     }
 
+    /** Sees each read before it happens. */
+    public interface ReadHook {
+        /**
+         * Returns false to hide the {@linkplain #flip flipped bits} from this read.
+         *
+         * @throws IOException to make it fail
+         */
+        boolean before(String file) throws IOException;
+    }
+
     private final SortedMap<String, SimulatedFile> files = new TreeMap<>();
     private final SortedMap<String, SimulatedFile> durableFiles = new TreeMap<>();
     private final Set<String> open = new TreeSet<>();
     private Hook hook = (operation, file) -> true;
+    private ReadHook readHook = file -> true;
     private long capacityBytes = Long.MAX_VALUE;
     private long writtenBytes;
 
     public synchronized void setHook(Hook hook) {
         this.hook = hook;
+    }
+
+    public synchronized void setReadHook(ReadHook hook) {
+        readHook = hook;
     }
 
     public synchronized void setCapacity(long bytes) {
@@ -53,13 +70,22 @@ public final class SimulatedFolder implements Folder {
 
     /** What a power cut would leave now. Each creation and deletion since the folder's last fsync may be lost. */
     public synchronized SimulatedFolder afterPowerCut(Random random) {
+        return afterPowerCut(random, false);
+    }
+
+    /** Likewise on a disk that does not write a sector atomically: half of the time, a sector of each file that was being written is torn. */
+    public synchronized SimulatedFolder afterTearingPowerCut(Random random) {
+        return afterPowerCut(random, random.nextBoolean());
+    }
+
+    private SimulatedFolder afterPowerCut(Random random, boolean tears) {
         SimulatedFolder left = new SimulatedFolder();
         Set<String> names = new TreeSet<>(files.keySet());
         names.addAll(durableFiles.keySet());
         for (String name : names) {
             SimulatedFile file = (random.nextBoolean() ? files : durableFiles).get(name);
             if (file != null) {
-                left.files.put(name, file.afterPowerCut(random));
+                left.files.put(name, file.afterPowerCut(random, tears));
             }
         }
         left.durableFiles.putAll(left.files);
@@ -89,6 +115,25 @@ public final class SimulatedFolder implements Folder {
     public synchronized void setContent(String name, byte[] content) {
         files.put(name, new SimulatedFile());
         file(name).write(0, content, content.length);
+    }
+
+    /** Flips a stored bit of a file, which may be open. It stays so until that byte is written again. */
+    public synchronized void flip(String name, int position, int bit) {
+        file(name).flip(position, bit);
+    }
+
+    /** The position of the file's first flipped bit; -1 if there is none. */
+    public synchronized int firstFlip(String name) {
+        return file(name).firstFlip();
+    }
+
+    public synchronized boolean isDamaged() {
+        return files.values().stream().anyMatch(file -> file.firstFlip() >= 0);
+    }
+
+    /** The file's length at its last fsync. */
+    public synchronized int durableBytes(String name) {
+        return file(name).durableLength();
     }
 
     /** Fsyncs the files with such names, past the hook. */
@@ -163,7 +208,12 @@ public final class SimulatedFolder implements Folder {
         public int read(long position, byte[] into, int length) throws IOException {
             synchronized (SimulatedFolder.this) {
                 checkOpen();
-                return file.read(position, into, length);
+                boolean showsFlips = readHook.before(name);
+                int count = file.read(position, into, length);
+                if (showsFlips) {
+                    file.showFlips(position, into, count);
+                }
+                return count;
             }
         }
 

@@ -49,7 +49,7 @@ public final class Faults {
                 PowerCutStorage.Fault[] faults = PowerCutStorage.Fault.values();
                 PowerCutStorage.Fault fault = faults[random.nextInt(faults.length)];
                 SimulatedPeer.Process process = peer.process();
-                if (process != null) {
+                if (process != null && peer.files() == null) {
                     peer.disk().inject(fault);
                     cluster.trace(peer.address(), "disk", fault);
                     if (fault == PowerCutStorage.Fault.WRITE_ERROR || !hasWritten(process) || random.nextInt(4) == 0) {
@@ -112,7 +112,12 @@ public final class Faults {
 
     void die(SimulatedPeer peer) {
         if (peer.process() != null) {
-            boolean isPowerCut = random.nextInt(100) < traffic.powerCutPercent();
+            die(peer, random.nextInt(100) < traffic.powerCutPercent());
+        }
+    }
+
+    void die(SimulatedPeer peer, boolean isPowerCut) {
+        if (peer.process() != null) {
             cluster.trace(peer.address(), isPowerCut ? "power cut" : "crash", "");
             peer.die(isPowerCut);
             cluster.time().after(random.nextLong(DOWN_US_MAX), () -> {

@@ -1,7 +1,7 @@
 package io.ibid.simulation.fault;
 
 import io.ibid.simulation.machine.Cluster;
-import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.Disk;
 import io.ibid.simulation.machine.SimulatedBlobs;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.SplittableRandom;
@@ -15,7 +15,7 @@ public final class Restores {
     private final SplittableRandom random;
     private final TreeMap<Integer, Backup> backupByPeer = new TreeMap<>();
 
-    private record Backup(PowerCutStorage disk, SimulatedBlobs files) {}
+    private record Backup(Disk disk, SimulatedBlobs files) {}
 
     public Restores(Cluster cluster, SplittableRandom random) {
         this.cluster = cluster;
@@ -32,7 +32,8 @@ public final class Restores {
             cluster.trace(peer.address(), "backup", "");
             backupByPeer.put(
                     peer.number(),
-                    new Backup(peer.disk().copy(random.nextLong()), peer.blobs().copy()));
+                    new Backup(
+                            peer.anyDisk().copy(random.nextLong()), peer.blobs().copy()));
             return;
         }
         cluster.trace(peer.address(), "restore", "");

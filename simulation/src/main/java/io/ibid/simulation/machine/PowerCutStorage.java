@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Errors are injected one at a time with {@link #inject}. After one, all writes and syncs are refused until {@link #repair} or
  * a reopening. How much of the unsynced batches a reopening finds is up to the seed, as after a power cut. Thread-safe.
  */
-public final class PowerCutStorage implements Storage {
+public final class PowerCutStorage implements Storage, Disk {
 
     /** What can go wrong with a disk. */
     public enum Fault {
@@ -89,6 +89,7 @@ public final class PowerCutStorage implements Storage {
     }
 
     /** The power goes off and on again: keeps what was synced and a random prefix of the other batches. */
+    @Override
     public synchronized PowerCutStorage cutPower() {
         gone = true;
         return handFilesTo(new PowerCutStorage(random, randomPrefix(), List.of(), spoiled, hasBulkWrites));
@@ -98,6 +99,7 @@ public final class PowerCutStorage implements Storage {
      * The process ends (closed, killed, or after a failure), the machine does not: keeps everything written, unless a write or sync
      * failed; then it is like {@link #cutPower}. What survives is still not durable: a power cut may take it until a sync.
      */
+    @Override
     public synchronized PowerCutStorage reopen() {
         if (refusal != null) {
             return cutPower();
@@ -115,7 +117,7 @@ public final class PowerCutStorage implements Storage {
         return next;
     }
 
-    /** Another disk with all that is on this one now: a backup. */
+    @Override
     public synchronized PowerCutStorage copy(long seed) {
         return new PowerCutStorage(new Random(seed), head.fork(), List.of(), new HashSet<>(spoiled), hasBulkWrites);
     }

@@ -5,10 +5,13 @@ import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Offload;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.simulation.disk.SimulatedFolder;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Random;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -16,11 +19,14 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** The blob files of one device. They outlive its processes; a power cut takes what was written to a partial file since its last sync. */
+/** The blob files of one device. They outlive its processes; a power cut takes or tears what was written to a partial file since its last sync. */
 public final class SimulatedBlobs implements Blobs {
     private final SortedMap<String, byte[]> finished = new TreeMap<>();
     private final SortedMap<String, PartialFile> partials = new TreeMap<>();
+    private final SortedSet<String> everDamaged = new TreeSet<>();
+    private final Random random = new Random(1);
     private boolean full;
+    private FileDisk.@Nullable Trouble trouble;
     private final SortedSet<String> remote = new TreeSet<>();
     private final List<Runnable> heldTransfers = new ArrayList<>();
     private boolean isSilent;
@@ -29,6 +35,45 @@ public final class SimulatedBlobs implements Blobs {
     /** From now on nothing more can be written, or it can again. */
     public void fill(boolean isFull) {
         full = isFull;
+    }
+
+    /** Replaces the present trouble. Like a {@link FileDisk}, the files then fail some calls, or all that need space. */
+    public void begin(FileDisk.Trouble next) {
+        trouble = next;
+        full = next == FileDisk.Trouble.FULL;
+    }
+
+    public void repair() {
+        trouble = null;
+        full = false;
+    }
+
+    /** Flips a bit in a random finished file, and returns its name; null if there is none. */
+    public @Nullable String damage() {
+        if (finished.isEmpty()) {
+            return null;
+        }
+        String name = List.copyOf(finished.keySet()).get(random.nextInt(finished.size()));
+        byte[] bytes = Objects.requireNonNull(finished.get(name)).clone();
+        bytes[random.nextInt(bytes.length)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
+        finished.put(name, bytes);
+        everDamaged.add(name);
+        return name;
+    }
+
+    public boolean wasDamaged(String name) {
+        return everDamaged.contains(name);
+    }
+
+    /** The bytes of a finished file, past all faults; null if there is none. */
+    public byte @Nullable [] content(String name) {
+        return finished.get(name);
+    }
+
+    private void failSometimes(FileDisk.Trouble cause) {
+        if (trouble == cause && random.nextInt(FileDisk.FAILING_ONE_IN) == 0) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "Input/output error");
+        }
     }
 
     /** With false, no content is fetched into a file, as in a cluster without an object store. */
@@ -79,6 +124,7 @@ public final class SimulatedBlobs implements Blobs {
     public SimulatedBlobs copy() {
         SimulatedBlobs copy = new SimulatedBlobs();
         copy.finished.putAll(finished);
+        copy.everDamaged.addAll(everDamaged);
         return copy;
     }
 
@@ -88,7 +134,8 @@ public final class SimulatedBlobs implements Blobs {
         }
     }
 
-    private void refuseWhenFull() {
+    private void beforeWrite() {
+        failSometimes(FileDisk.Trouble.WRITE_ERRORS);
         if (full) {
             throw new IbidException(ErrorCode.STORE_BACKEND, "No space left on device");
         }
@@ -100,13 +147,13 @@ public final class SimulatedBlobs implements Blobs {
         return new Writing() {
             @Override
             public void write(byte[] more, int offset, int length) {
-                refuseWhenFull();
+                beforeWrite();
                 bytes.write(more, offset, length);
             }
 
             @Override
             public void finish(String name) {
-                refuseWhenFull();
+                beforeWrite();
                 finished.put(name, bytes.toByteArray());
             }
 
@@ -124,8 +171,13 @@ public final class SimulatedBlobs implements Blobs {
         return bytes == null ? null : new FinishedFile(bytes);
     }
 
-    @SuppressWarnings("ArrayRecordComponent")
-    private record FinishedFile(byte[] bytes) implements Reading {
+    private final class FinishedFile implements Reading {
+        private final byte[] bytes;
+
+        FinishedFile(byte[] bytes) {
+            this.bytes = bytes;
+        }
+
         @Override
         public int read(long position, byte[] into, int at, int length) {
             return copy(bytes, position, into, at, length);
@@ -137,7 +189,8 @@ public final class SimulatedBlobs implements Blobs {
         }
     }
 
-    private static int copy(byte[] bytes, long offset, byte[] into, int at, int length) {
+    private int copy(byte[] bytes, long offset, byte[] into, int at, int length) {
+        failSometimes(FileDisk.Trouble.READ_ERRORS);
         int count = (int) Math.clamp(bytes.length - offset, 0L, (long) length);
         System.arraycopy(bytes, (int) Math.min(offset, bytes.length), into, at, count);
         return count;
@@ -178,8 +231,16 @@ public final class SimulatedBlobs implements Blobs {
             this.name = name;
         }
 
+        /** The length may be old or new. Each changed sector is old, new, or new up to some point. */
         void cutPower() {
-            bytes = synced.clone();
+            byte[] left = Arrays.copyOf(synced, random.nextBoolean() ? synced.length : bytes.length);
+            for (int at = 0; at < left.length; at += SimulatedFolder.SECTOR_BYTES) {
+                int sectorBytes = Math.min(SimulatedFolder.SECTOR_BYTES, left.length - at);
+                int written = random.nextBoolean() ? random.nextInt(2) * sectorBytes : random.nextInt(sectorBytes);
+                System.arraycopy(bytes, at, left, at, written);
+            }
+            bytes = left;
+            synced = left.clone();
         }
 
         @Override
@@ -189,7 +250,7 @@ public final class SimulatedBlobs implements Blobs {
 
         @Override
         public void write(long position, byte[] more, int offset, int length) {
-            refuseWhenFull();
+            beforeWrite();
             int end = (int) position + length;
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length, end));
             System.arraycopy(more, offset, bytes, (int) position, length);
@@ -202,7 +263,7 @@ public final class SimulatedBlobs implements Blobs {
 
         @Override
         public void sync() {
-            refuseWhenFull();
+            beforeWrite();
             synced = bytes.clone();
         }
 

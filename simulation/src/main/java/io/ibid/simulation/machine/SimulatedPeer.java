@@ -35,6 +35,7 @@ import io.ibid.core.sync.context.SyncConfig;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.network.Air;
 import io.ibid.simulation.network.Antenna;
 import io.ibid.simulation.network.SimulatedNetwork;
@@ -50,7 +51,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One device: a disk, a clock, and the process that runs on it now. Dying takes the process and everything it had planned; what the
- * disk still holds is up to the {@link PowerCutStorage}. The database in the process is the production code. One thread.
+ * disk still holds is up to the {@link Disk}. The database in the process is the production code. One thread.
  */
 public final class SimulatedPeer {
     public static final String DATABASE = "simulated";
@@ -76,7 +77,7 @@ public final class SimulatedPeer {
     private boolean isRestored;
     private Permissions withoutLogin = Permissions.ALL;
     private @Nullable Grant grant;
-    private PowerCutStorage disk;
+    private Disk disk;
     private SimulatedBlobs blobs = new SimulatedBlobs();
     private @Nullable Process process;
     private @Nullable Antenna antenna;
@@ -151,8 +152,23 @@ public final class SimulatedPeer {
         return process;
     }
 
-    public PowerCutStorage disk() {
+    public Disk anyDisk() {
         return disk;
+    }
+
+    /** Requires that the peer is not {@linkplain #useFiles on files}. */
+    public PowerCutStorage disk() {
+        return (PowerCutStorage) disk;
+    }
+
+    /** Null unless the peer is {@linkplain #useFiles on files}. */
+    public @Nullable FileDisk files() {
+        return disk instanceof FileDisk files ? files : null;
+    }
+
+    /** Call it before the first start. The peer then keeps its store in sorted files, which faults can strike. */
+    public void useFiles(Inspection inspection) {
+        disk = new FileDisk(random.nextLong(), inspection);
     }
 
     public SimulatedBlobs blobs() {
@@ -216,20 +232,24 @@ public final class SimulatedPeer {
             process.up = false;
             process = null;
             network.died(address, !isPowerCut);
-            blobs.died(isPowerCut);
-            disk = isPowerCut ? disk.cutPower() : disk.reopen();
+            leaveDisk(isPowerCut);
         }
     }
 
+    private void leaveDisk(boolean isPowerCut) {
+        blobs.died(isPowerCut);
+        disk = isPowerCut ? disk.cutPower() : disk.reopen();
+    }
+
     /** While it is down: the disk is put back to an older state, and the device may be able to tell. */
-    public void restore(PowerCutStorage backup, boolean isNoticed) {
+    public void restore(Disk backup, boolean isNoticed) {
         disk = backup;
         isRestored = true;
         place += isNoticed ? 1 : 0;
     }
 
     /** Likewise, with the attachment files of the backup. */
-    public void restore(PowerCutStorage backup, SimulatedBlobs files) {
+    public void restore(Disk backup, SimulatedBlobs files) {
         restore(backup, true);
         blobs = files;
     }
@@ -302,7 +322,23 @@ public final class SimulatedPeer {
         private final Database database;
 
         private Process() {
+            try {
+                database = open();
+                configure();
+            } catch (IbidException failure) {
+                up = false;
+                leaveDisk(false);
+                throw failure;
+            }
+        }
+
+        private Database open() {
             MemoryAccounts memory = MemoryAccounts.ofHeap(HEAP_BYTES);
+            StoreIdentity identity = new StoreIdentity(databaseId, key, residence());
+            Storage durable = switch (disk) {
+                case PowerCutStorage storage -> storage;
+                case FileDisk files -> files.open(this::inBackground);
+            };
             Env env = new Env(
                     this,
                     this,
@@ -313,7 +349,7 @@ public final class SimulatedPeer {
                     this::dial,
                     new SimulatedSignatures(PeerKey.of(key)),
                     blobs,
-                    Store.cached(disk, memory),
+                    Store.cached(durable, memory),
                     scratch,
                     memory);
             boolean isServer = SimulatedPeer.this.isServer || isRegional;
@@ -339,12 +375,10 @@ public final class SimulatedPeer {
                 // Clocks of runs are hours apart, and yet everybody must have everything in the end.
                 parameters.put("DITTO_CLOCK_AHEAD_HOURS_MAX", "1");
             }
-            database = new Database(
-                    env,
-                    new DatabaseConfig(
-                            new StoreIdentity(databaseId, key, residence()),
-                            new Parameters(isServer, parameters),
-                            config));
+            return new Database(env, new DatabaseConfig(identity, new Parameters(isServer, parameters), config));
+        }
+
+        private void configure() {
             database.sync().verifySkippedSessions();
             if (isRegional) {
                 database.sync().actAsRegionalServer();
@@ -355,6 +389,14 @@ public final class SimulatedPeer {
                 interceptors.add(new InjectedFaults(this, database.writer()));
             }
             database.sync().intercept(new Interceptors(interceptors));
+        }
+
+        private void inBackground(long delayMs, Runnable step) {
+            time.after(delayMs * 1_000 + random.nextLong(machine.workUsMax()) + 1, () -> {
+                if (up) {
+                    step.run();
+                }
+            });
         }
 
         private void dial(String target, Links.Dialler dialler) {
@@ -442,13 +484,13 @@ public final class SimulatedPeer {
 
         /** The size of what lies in scratch, and of the staged changes that are saved in the store. */
         public int stagedBytes() {
-            return sizeOf(scratch, new byte[0], null)
-                    + sizeOf(disk, Keys.savedSegments(), Keys.savedBlock(Long.MAX_VALUE, 0));
+            return sizeOf(scratch::snapshot, new byte[0], null)
+                    + sizeOf(disk::snapshot, Keys.savedSegments(), Keys.savedBlock(Long.MAX_VALUE, 0));
         }
 
-        private static int sizeOf(Storage storage, byte[] from, byte @Nullable [] to) {
+        private static int sizeOf(Supplier<Snapshot> storage, byte[] from, byte @Nullable [] to) {
             int bytes = 0;
-            try (Snapshot snapshot = storage.snapshot();
+            try (Snapshot snapshot = storage.get();
                     Cursor cursor = snapshot.scan(from, to, false)) {
                 while (cursor.next()) {
                     bytes += cursor.key().length + cursor.value().length;

@@ -7,6 +7,7 @@ import io.ibid.core.sync.reconcile.ItemHash;
 import io.ibid.core.sync.session.Interceptor;
 import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ReconStep;
+import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -26,6 +27,7 @@ public final class AntiEntropyFilter implements Interceptor {
 
     private final Oracle oracle;
     private final SimulatedPeer peer;
+    private final Inspection inspection;
     private final IdentityHashMap<SessionContext, State> sessions = new IdentityHashMap<>();
 
     private static final class State {
@@ -38,7 +40,8 @@ public final class AntiEntropyFilter implements Interceptor {
         private final Set<Long> antiEntropy = new TreeSet<>();
     }
 
-    public AntiEntropyFilter(Oracle oracle, SimulatedPeer peer) {
+    public AntiEntropyFilter(Oracle oracle, SimulatedPeer peer, Inspection inspection) {
+        this.inspection = inspection;
         this.oracle = oracle;
         this.peer = peer;
     }
@@ -75,8 +78,8 @@ public final class AntiEntropyFilter implements Interceptor {
                     state.antiEntropy.add(query);
                 }
             } else if (step instanceof ReconStep.Want want && state.antiEntropy.contains(query)) {
-                Set<Long> overdue =
-                        overdueHashes(Objects.requireNonNull(state.own), Objects.requireNonNull(state.remote));
+                Set<Long> overdue = inspection.get(
+                        () -> overdueHashes(Objects.requireNonNull(state.own), Objects.requireNonNull(state.remote)));
                 List<ReconStep.Wanted> rest = want.documents().stream()
                         .filter(wanted -> !overdue.contains(wanted.hash()))
                         .toList();

@@ -27,7 +27,7 @@ public final class IndexOracle {
     /** Runs the integrity check on the peer's disk. */
     public static void check(SimulatedPeer peer) {
         List<Finding> findings;
-        try (Snapshot snapshot = peer.disk().snapshot()) {
+        try (Snapshot snapshot = peer.anyDisk().snapshot()) {
             findings = Check.run(snapshot);
         }
         if (!findings.isEmpty()) {

@@ -191,9 +191,27 @@ public final class Oracle {
         }
         Written transaction = new Written(written.size(), peer, change.hlc(), dots, deleted, pastOf(shown(peer), head));
         written.add(transaction);
+        shown(peer).lastDecided = new Shown.Decision(transaction, head.commitId() + 1);
         dots.keySet()
                 .forEach(key -> byDocument.getOrDefault(key, new ArrayList<>()).add(transaction));
         return transaction;
+    }
+
+    /** Takes back the peer's last transaction if the store has not accepted it. Call it before the next one is decided. */
+    public void retractIfRejected(int peer, Head head) {
+        Shown.Decision last = shown(peer).lastDecided;
+        shown(peer).lastDecided = null;
+        if (last == null
+                || lost.get(last.transaction().id())
+                || shown(peer).seen.get(last.transaction().id())) {
+            return;
+        }
+        DocumentKey key = last.transaction().dots().firstKey();
+        boolean isStored = head.vv(key).covers(last.transaction().dot(key))
+                || !head.newest().retained().copies(key).isEmpty();
+        if (head.commitId() < last.commit() || !isStored) {
+            lose(last.transaction());
+        }
     }
 
     /** Whether its author has shown the transaction, and has not lost it with a restore. */

@@ -20,6 +20,7 @@ import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.User;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,8 @@ public final class ShopOracle {
     /** What the server's own application has evicted. A crash may keep a unit and its eviction, and let neither be published. */
     private final Map<DocumentKey, VersionVector> evictedByServer = new TreeMap<>();
 
+    private final Map<String, byte[]> photos = new TreeMap<>();
+
     private record Authored(int device, String user, DocumentKey key) {}
 
     public ShopOracle(Oracle oracle, List<SimulatedPeer> peers) {
@@ -146,6 +149,10 @@ public final class ShopOracle {
                 }
             }
         }
+    }
+
+    public void photographed(AttachmentId id, byte[] bytes) {
+        photos.put(id.toString(), bytes);
     }
 
     /** The user gives up the undelivered work on this document. What has left the device may still arrive. */
@@ -357,7 +364,7 @@ public final class ShopOracle {
         }
         SimulatedPeer server = peers.get(SERVER);
         try (Published state = published(server);
-                Snapshot disk = server.disk().snapshot()) {
+                Snapshot disk = server.anyDisk().snapshot()) {
             Record record = state.record(write.key);
             return record != null
                     && content.equals(contentIn(record.document().slots(), write.dot()))
@@ -404,6 +411,12 @@ public final class ShopOracle {
                 throw new Violation("I16", "the server lacks " + write + ", or its content");
             }
         }
+        photos.forEach((name, bytes) -> {
+            byte[] stored = peers.get(SERVER).blobs().content(name);
+            if (stored != null && !Arrays.equals(stored, bytes)) {
+                throw new Violation("I16", "the server has other bytes than were attached as " + name);
+            }
+        });
     }
 
     private static Published published(SimulatedPeer peer) {

@@ -24,6 +24,12 @@ final class Shown {
     /** The version of each document since each commit; none since it was evicted. */
     final TreeMap<DocumentKey, TreeMap<Long, Version>> history = new TreeMap<>();
 
+    /** The peer's last transaction, until it is known that the store has accepted it. */
+    @Nullable
+    Decision lastDecided;
+
+    record Decision(Written transaction, long commit) {}
+
     /** @param kind the field by which documents enter and leave subscriptions */
     record Version(VersionVector vv, Value kind) {
         static final Version NONE = new Version(VersionVector.EMPTY, Value.MISSING);

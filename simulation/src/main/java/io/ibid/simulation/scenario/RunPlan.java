@@ -213,6 +213,18 @@ public record RunPlan(
         return tuning != null && seed % 3 == 0;
     }
 
+    /** Whether faults strike the files of some peers: in a quarter of the storms that have thresholds of their own. */
+    public boolean damagesFiles() {
+        return tuning != null && isStormy() && new SplittableRandom(seed * 71 + 11).nextInt(4) == 0;
+    }
+
+    /** In those storms, two of three peers of this release run on sorted files. */
+    public boolean isOnFiles(int peer) {
+        return damagesFiles()
+                && release(peer) == Release.CURRENT
+                && new SplittableRandom(seed * 1_019 + peer).nextInt(3) > 0;
+    }
+
     /** In a fifth of the random runs, about half of today's devices have the {@code power_profile} BACKGROUND. */
     public boolean isInBackground(int peer) {
         return schedule == null
@@ -245,11 +257,11 @@ public record RunPlan(
     }
 
     /**
-     * How long peers have to agree in the end. A restored server is a new store, and peers first wait for a backfill of the former one. Surplus
+     * How long peers have to agree in the end. A restored or salvaged peer is a new store, and peers first wait for a backfill of the former one. Surplus
      * documents are offered one page per commit, so tiny pages take longer.
      */
     public long calmMs() {
-        long restoreMs = restoresFolders() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0;
+        long restoreMs = restoresFolders() || damagesFiles() ? SyncThreshold.PROGRESSIVE_SYNC_WAIT_MS.value() : 0;
         long offeredPages = traffic.documents() / SyncThreshold.OFFERED_PAGE_DOCUMENTS.value();
         return traffic.calmMs() + restoreMs + idleTimeoutMs() + offeredPages * OFFERED_PAGE_MS;
     }

@@ -4,7 +4,9 @@ import io.ibid.core.attachment.Attachments;
 import io.ibid.core.attachment.Upload;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.database.Database;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
@@ -205,11 +207,18 @@ public final class ShopDay {
     }
 
     private void takePhoto(SimulatedPeer device, Attachments attachments) {
-        byte[] bytes = new byte[photoBytes()];
+        byte[] bytes = new byte[photoBytes(device)];
         random.nextBytes(bytes);
         Upload upload = attachments.upload();
-        upload.write(bytes, 0, bytes.length);
-        AttachmentId id = upload.finish();
+        AttachmentId id;
+        try {
+            upload.write(bytes, 0, bytes.length);
+            id = upload.finish();
+        } catch (IbidException failure) {
+            upload.close();
+            traceFailure(device, failure);
+            return;
+        }
         attachments.add(upload, added -> {
             upload.close();
             if (added instanceof Attachments.Added.Failed(Throwable cause)) {
@@ -219,6 +228,7 @@ public final class ShopDay {
             } else {
                 cluster.trace(device.address(), "photo", id + ", " + bytes.length + " bytes");
                 photos.add(id);
+                oracle.photographed(id, bytes);
                 Value token = AttachmentToken.of(id, bytes.length, Value.Struct.EMPTY);
                 Rights rights = guarantees.user(device.number()).rights();
                 cluster.write(
@@ -229,8 +239,11 @@ public final class ShopDay {
         });
     }
 
-    /** Mostly small. The first photo may have several chunks, and even a file of its own. */
-    private int photoBytes() {
+    /** Mostly small. The first photo may have several chunks, and even a file of its own, which it often has where faults strike files. */
+    private int photoBytes(SimulatedPeer device) {
+        if (photos.isEmpty() && device.files() != null && random.nextBoolean()) {
+            return BlobTable.CONTENT_BYTES_MAX + random.nextInt(1, 10_000);
+        }
         return photos.isEmpty() && random.nextInt(8) == 0 ? random.nextInt(70_000, 300_000) : random.nextInt(16, 4_000);
     }
 

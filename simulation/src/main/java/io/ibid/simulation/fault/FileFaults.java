@@ -1,0 +1,132 @@
+package io.ibid.simulation.fault;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.simulation.machine.Cluster;
+import io.ibid.simulation.machine.FileDisk;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.function.IntPredicate;
+
+/**
+ * The faults of peers that run on a {@link FileDisk}. They strike the store's files and the attachment files alike. As in a storm, each seed
+ * leaves some kinds out. One thread.
+ */
+public final class FileFaults {
+    private static final long TROUBLE_US_MAX = 3_000_000;
+    private static final int SKIPPED_OPERATIONS_MAX = 12;
+
+    private enum Kind {
+        READ_ERRORS,
+        WRITE_ERRORS,
+        FULL,
+        TEARING_POWER_CUT,
+        DAMAGE
+    }
+
+    private final Cluster cluster;
+    private final Faults faults;
+    private final IntPredicate isServer;
+    private final SplittableRandom random;
+    private final List<Kind> kinds = new ArrayList<>();
+
+    /** @param isServer by the peer's number; a server's files are not damaged, because it waits for its operator */
+    public FileFaults(Cluster cluster, Faults faults, IntPredicate isServer, SplittableRandom random) {
+        this.cluster = cluster;
+        this.faults = faults;
+        this.isServer = isServer;
+        this.random = random;
+        kinds.addAll(List.of(Kind.WRITE_ERRORS, Kind.FULL));
+    }
+
+    /** One more, if the peer is on files. */
+    public void happen(SimulatedPeer peer) {
+        FileDisk disk = peer.files();
+        if (disk == null) {
+            return;
+        }
+        switch (kinds.get(random.nextInt(kinds.size()))) {
+            case READ_ERRORS -> trouble(peer, disk, FileDisk.Trouble.READ_ERRORS);
+            case WRITE_ERRORS -> trouble(peer, disk, FileDisk.Trouble.WRITE_ERRORS);
+            case FULL -> trouble(peer, disk, FileDisk.Trouble.FULL);
+            case TEARING_POWER_CUT -> cutPowerSoon(peer, disk);
+            case DAMAGE -> damage(peer, disk);
+        }
+    }
+
+    private void trouble(SimulatedPeer peer, FileDisk disk, FileDisk.Trouble trouble) {
+        cluster.trace(peer.address(), "disk", trouble);
+        disk.begin(trouble);
+        peer.blobs().begin(trouble);
+        cluster.time().after(random.nextLong(TROUBLE_US_MAX), () -> repair(peer));
+        if (random.nextInt(3) == 0) {
+            faults.die(peer); // so that it opens in this trouble
+        }
+    }
+
+    private void repair(SimulatedPeer peer) {
+        FileDisk disk = peer.files();
+        if (disk != null) {
+            cluster.trace(peer.address(), "disk", "repaired");
+            disk.repair();
+            peer.blobs().repair();
+        }
+    }
+
+    /** The cut falls into a commit, a flush or a merge; if the peer is down, into its next opening. */
+    private void cutPowerSoon(SimulatedPeer peer, FileDisk disk) {
+        disk.cutPowerAtOperation(random.nextInt(SKIPPED_OPERATIONS_MAX), () -> {
+            cluster.trace(peer.address(), "disk", "loses power");
+            cluster.time().after(0, () -> {
+                if (peer.files() == disk) {
+                    faults.die(peer, true);
+                }
+            });
+        });
+    }
+
+    private void damage(SimulatedPeer peer, FileDisk disk) {
+        if (isServer.test(peer.number())) {
+            return;
+        }
+        String attachment = random.nextInt(4) == 0 ? peer.blobs().damage() : null;
+        if (attachment != null) {
+            cluster.trace(peer.address(), "damage", "in the attachment " + attachment);
+            return;
+        }
+        FileDisk.Damage damage = FileDisk.Damage.values()[random.nextInt(FileDisk.Damage.values().length)];
+        cluster.trace(peer.address(), "damage", damage + " in " + disk.damage(damage));
+        switch (random.nextInt(3)) {
+            case 0 -> faults.die(peer);
+            case 1 -> readAll(peer);
+            default -> {
+                // A merge, a session or a later opening meets the damage.
+            }
+        }
+    }
+
+    private void readAll(SimulatedPeer peer) {
+        FileDisk disk = peer.files();
+        IbidException failure = disk == null || peer.process() == null ? null : disk.readAll();
+        if (failure != null) {
+            cluster.trace(peer.address(), "failed", String.valueOf(failure.getMessage()));
+        }
+    }
+
+    /** The faults end. A damaged peer stops, because only an opening reads the journal and the manifest. */
+    public void calm() {
+        for (SimulatedPeer peer : cluster.peers()) {
+            repair(peer);
+            FileDisk disk = peer.files();
+            if (disk != null && disk.isDamaged()) {
+                peer.die(false);
+            }
+        }
+    }
+
+    /** Each peer that runs reads all its data, and so meets the damage that is left. */
+    public void readAll() {
+        cluster.peers().forEach(this::readAll);
+    }
+}

@@ -1,0 +1,228 @@
+package io.ibid.simulation.machine;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.storage.Cursor;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.storage.sorted.Background;
+import io.ibid.core.storage.sorted.SortedStorage;
+import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.simulation.disk.Inspection;
+import io.ibid.simulation.disk.SimulatedFolder;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A disk on which the store of sorted files runs as it does in production, without a model. Its faults strike the files: reads and writes
+ * fail, the disk fills up, a power cut tears sectors in the middle of an operation, and stored bytes change. One thread.
+ */
+public final class FileDisk implements Disk {
+    /** A fault that lasts until {@link #repair}, also across restarts, and destroys nothing. */
+    public enum Trouble {
+        /** Some reads fail. */
+        READ_ERRORS,
+        /** Some writes, fsyncs and deletions fail. */
+        WRITE_ERRORS,
+        /** The files can grow by a few kilobytes at most. */
+        FULL
+    }
+
+    /** How the stored bytes of a file change. */
+    public enum Damage {
+        ONE_BIT,
+        /** More bits in one sector than a checksum could correct. */
+        SEVERAL_BITS,
+        GARBAGE_SECTOR
+    }
+
+    /** So small that the store's own cache hides no damage for long. */
+    private static final long HEAP_BYTES = 16 << 10;
+
+    static final int FAILING_ONE_IN = 4;
+    private static final int FREE_BYTES_MAX = 80 << 10;
+
+    private final Random random;
+    private final Inspection inspection;
+    private final SimulatedFolder folder;
+    private @Nullable Trouble trouble;
+    private long capacityBytes = Long.MAX_VALUE;
+    private @Nullable PowerCut powerCut;
+    private @Nullable Storage storage;
+    private boolean wasTroubled;
+
+    /** A power cut that waits for one of the next operations. */
+    private static final class PowerCut {
+        private final Runnable onCut;
+        private int operationsLeft;
+        /** The files as the cut has left them; null before it. */
+        private @Nullable SimulatedFolder left;
+
+        PowerCut(int operationsLeft, Runnable onCut) {
+            this.operationsLeft = operationsLeft;
+            this.onCut = onCut;
+        }
+    }
+
+    /** An empty disk. */
+    public FileDisk(long seed, Inspection inspection) {
+        this(new Random(seed), inspection, new SimulatedFolder());
+    }
+
+    private FileDisk(Random random, Inspection inspection, SimulatedFolder folder) {
+        this.random = random;
+        this.inspection = inspection;
+        this.folder = folder;
+        folder.setHook((operation, file) -> beforeChange());
+        folder.setReadHook(file -> beforeRead());
+    }
+
+    private boolean beforeRead() throws IOException {
+        if (inspection.isActive()) {
+            return false;
+        }
+        if (trouble == Trouble.READ_ERRORS && random.nextInt(FAILING_ONE_IN) == 0) {
+            throw new IOException("input/output error while reading");
+        }
+        return true;
+    }
+
+    private boolean beforeChange() throws IOException {
+        if (powerCut != null && powerCut.operationsLeft-- == 0) {
+            powerCut.left = folder.afterTearingPowerCut(random);
+            powerCut.onCut.run();
+        }
+        if (hasLostPower()) {
+            throw new IOException("the power is off");
+        }
+        if (trouble == Trouble.WRITE_ERRORS && random.nextInt(FAILING_ONE_IN) == 0) {
+            throw new IOException("input/output error while writing");
+        }
+        return true;
+    }
+
+    Storage open(Background background) {
+        StoreOptions options = new StoreOptions(
+                StoreCipher.NONE,
+                background,
+                4 << 10 << random.nextInt(4),
+                MemoryAccounts.ofHeap(HEAP_BYTES).of(MemoryUse.STORE),
+                warning -> {});
+        storage = SortedStorage.open(folder, options);
+        return storage;
+    }
+
+    // ---- faults
+
+    /** Replaces the present trouble. */
+    public void begin(Trouble next) {
+        setTrouble(next, next == Trouble.FULL ? folder.usedBytes() + random.nextInt(FREE_BYTES_MAX) : Long.MAX_VALUE);
+    }
+
+    /** Ends the trouble, and calls off a power cut that has not happened yet. Damage stays. */
+    public void repair() {
+        setTrouble(null, Long.MAX_VALUE);
+        powerCut = hasLostPower() ? powerCut : null;
+    }
+
+    private void setTrouble(@Nullable Trouble next, long capacity) {
+        trouble = next;
+        capacityBytes = capacity;
+        folder.setCapacity(capacity);
+    }
+
+    /** Whether the last process ended in a trouble or lost power, which excuses its failure to open. */
+    public boolean wasTroubled() {
+        return wasTroubled;
+    }
+
+    /**
+     * Cuts the power just before one of the next operations that change the disk. All later ones fail.
+     *
+     * @param onCut called inside that operation; it must have the process die before anything else happens
+     */
+    public void cutPowerAtOperation(int skipped, Runnable onCut) {
+        if (!hasLostPower()) {
+            powerCut = new PowerCut(skipped, onCut);
+        }
+    }
+
+    private boolean hasLostPower() {
+        return powerCut != null && powerCut.left != null;
+    }
+
+    /** Damages a random file, and returns its name; null if there is none. */
+    public @Nullable String damage(Damage damage) {
+        List<String> names = folder.names().stream()
+                .filter(name -> folder.durableBytes(name) > 0)
+                .toList();
+        if (names.isEmpty()) {
+            return null;
+        }
+        String name = names.get(random.nextInt(names.size()));
+        int position = random.nextInt(folder.durableBytes(name));
+        int sector = position - position % SimulatedFolder.SECTOR_BYTES;
+        int sectorBytes = Math.min(SimulatedFolder.SECTOR_BYTES, folder.durableBytes(name) - sector);
+        int flips = switch (damage) {
+            case ONE_BIT -> 1;
+            case SEVERAL_BITS -> random.nextInt(2, 9);
+            case GARBAGE_SECTOR -> 4 * sectorBytes;
+        };
+        for (int i = 0; i < flips; i++) {
+            folder.flip(name, sector + random.nextInt(sectorBytes), random.nextInt(Byte.SIZE));
+        }
+        return name;
+    }
+
+    public boolean isDamaged() {
+        return folder.isDamaged();
+    }
+
+    /** Reads the whole store, as an app does over time. Returns the error, or null. */
+    public @Nullable IbidException readAll() {
+        try (Snapshot snapshot = snapshot();
+                Cursor cursor = snapshot.scan(new byte[0], null, false)) {
+            while (cursor.next()) {
+                snapshot.get(cursor.key());
+            }
+            return null;
+        } catch (IbidException failure) {
+            return failure;
+        }
+    }
+
+    // ---- the disk
+
+    @Override
+    public FileDisk cutPower() {
+        return next(folder.afterTearingPowerCut(random));
+    }
+
+    @Override
+    public FileDisk reopen() {
+        return next(folder.afterKill());
+    }
+
+    private FileDisk next(SimulatedFolder files) {
+        SimulatedFolder left = powerCut == null ? null : powerCut.left;
+        FileDisk next = new FileDisk(random, inspection, left == null ? files : left);
+        next.setTrouble(trouble, capacityBytes);
+        next.wasTroubled = trouble != null || left != null;
+        return next;
+    }
+
+    @Override
+    public FileDisk copy(long seed) {
+        return new FileDisk(new Random(seed), inspection, folder.afterKill());
+    }
+
+    @Override
+    public Snapshot snapshot() {
+        return Objects.requireNonNull(storage, "the store is not open").snapshot();
+    }
+}
