@@ -170,7 +170,7 @@ class SortedStorageTest {
     /** A snapshot whose cursor stands on the first entry, and the number that all its entries hold. */
     private record OldReader(Snapshot snapshot, Cursor cursor, int round) {}
 
-    /** Overwrites 50 entries with the round's number, which fills a memtable, and opens readers of that state. */
+    /** Overwrites 50 entries with the round's number, which fills a memtable, and opens readers of that state. Only the writer flushes. */
     private void writeAndOpen(int round, int readers, List<OldReader> open) {
         Batch batch = new Batch();
         byte[] value = new byte[1_000];
@@ -179,7 +179,6 @@ class SortedStorageTest {
             batch.put(key(i), value);
         }
         storage.write(batch);
-        background.runAll();
         for (int i = 0; i < readers; i++) {
             Snapshot snapshot = storage.snapshot();
             Cursor cursor = snapshot.scan(new byte[0], null, round % 2 == 0);
@@ -204,7 +203,7 @@ class SortedStorageTest {
         List<OldReader> readers = new ArrayList<>();
         for (int round = 0; round < 60; round++) {
             writeAndOpen(round, 1, readers);
-            assertThat(memory.usedBytes()).isBetween(Math.min(round, 6) * 50_000L, memory.shareBytes());
+            assertThat(memory.usedBytes()).isBetween(Math.min(round, 8) * 50_000L, memory.shareBytes());
         }
         readers.forEach(SortedStorageTest::assertReadsItsState);
 
@@ -220,7 +219,7 @@ class SortedStorageTest {
         writeAndOpen(0, crowd, readers);
         readers.forEach(reader -> reader.snapshot.allowExpiry());
         for (int round = 1; round < 16; round++) {
-            writeAndOpen(round, 1, readers);
+            writeAndOpen(round, round == 1 ? 0 : 1, readers); // that state still has the first memtable
         }
         if (crowd > 8) {
             assertExpired(readers.getFirst(), "memory");
@@ -244,7 +243,7 @@ class SortedStorageTest {
             if (round > 0) {
                 readers.getLast().snapshot.allowExpiry();
             }
-            assertThat(folder.usedBytes()).isLessThan(2 * memory.shareBytes());
+            assertThat(folder.usedBytes()).isLessThan(3 * memory.shareBytes());
         }
         assertReadsItsState(readers.getFirst());
         assertExpired(readers.get(1), "disk space");
@@ -265,6 +264,52 @@ class SortedStorageTest {
             assertThatThrownBy(() -> storage.write(puts(0, 1_000))).hasMessageContaining("the disk is full");
             storage.write(puts(0, 1_000));
             assertThatThrownBy(() -> old.get(key(0))).isInstanceOf(SnapshotExpiredException.class);
+        }
+    }
+
+    /** Moves 200 index entries 20,000 times, while a few photos arrive. Returns the bytes written for that. */
+    private long updateBeside(int photos) {
+        for (int i = 0; i < photos; i++) {
+            writePhoto(i);
+        }
+        long before = folder.writtenBytes();
+        for (int update = 0; update < 20_000; update += 50) {
+            Batch batch = new Batch();
+            for (int i = update; i < update + 50; i++) {
+                batch.put(indexKey(i + 200), new byte[0]);
+                batch.remove(indexKey(i));
+            }
+            storage.write(batch);
+            background.runAll();
+            if (update % 250 == 0) {
+                writePhoto(photos + update);
+            }
+        }
+        try (Snapshot snapshot = storage.snapshot()) {
+            assertThat(snapshot.weight(indexKey(0), indexKey(Integer.MAX_VALUE)))
+                    .as("entries and tombstones that a scan of the index passes")
+                    .isLessThan(5_000);
+        }
+        return folder.writtenBytes() - before;
+    }
+
+    private void writePhoto(int number) {
+        Batch batch = new Batch();
+        batch.put(ByteBuffer.allocate(5).put((byte) 0).put(key(number)).array(), new byte[10_000]);
+        storage.write(batch);
+        background.runAll();
+    }
+
+    private static byte[] indexKey(int number) {
+        return ByteBuffer.allocate(5).put((byte) 1).putInt(number).array();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {40, 1_000})
+    void tombstones_cost_no_more_beside_many_large_values(int photos) {
+        try (Tuning.Scope few =
+                Tuning.production().with(DiskThreshold.MEMTABLE_REMOVALS, 500).install()) {
+            assertThat(updateBeside(photos)).isLessThan(16_000_000);
         }
     }
 

@@ -6,11 +6,12 @@ import io.ibid.core.threshold.TableThreshold;
 import java.util.List;
 
 /**
- * Decides whether a full merge pays. A few small tombstones can hide most of a store's bytes, so this samples entries at even distances in
+ * Decides whether a merge of dead data pays. A few small tombstones can hide most of a store's bytes, so this samples entries at even distances in
  * the files, and looks whether a newer layer hides them.
  */
 final class DeadData {
     private static final int SAMPLES = 128;
+    private static final int BYTES_PER_TOMBSTONE = 512;
 
     private DeadData() {}
 
@@ -44,16 +45,35 @@ final class DeadData {
         return deadBytes;
     }
 
-    /** Whether tombstones are so many that scans spend much of their time on them. */
-    static boolean slowsScans(Version version) {
+    /**
+     * Finds the newest runs that are worth merging because scans spend much of their time on tombstones. The merge may write only so much
+     * for each tombstone, so it leaves out old runs of large values.
+     *
+     * @param first the oldest run that may take part
+     * @return the index of the oldest run to merge with all newer ones, or the count of runs if no merge pays
+     */
+    static int oldestRunToPurge(List<Run> runs, int first) {
+        int chosen = runs.size();
+        long bytes = 0;
         long entries = 0;
-        long tombstones = 0;
-        for (Run run : version.runs) {
-            for (Table table : run.tables) {
+        long newerTombstones = 0;
+        for (int i = runs.size() - 1; i >= first; i--) {
+            long own = 0;
+            for (Table table : runs.get(i).tables) {
                 entries += table.entries;
-                tombstones += table.tombstones;
+                own += table.tombstones;
             }
+            bytes += runs.get(i).bytes;
+            // Those of its oldest run hide entries outside the merge. If they counted, the merge would be repeated
+            // without end.
+            long tombstones = newerTombstones + (i == 0 ? own : 0);
+            if (DiskThreshold.MEMTABLE_REMOVALS.isReachedBy(tombstones)
+                    && 4 * tombstones >= entries
+                    && bytes <= BYTES_PER_TOMBSTONE * tombstones) {
+                chosen = i;
+            }
+            newerTombstones += own;
         }
-        return DiskThreshold.MEMTABLE_REMOVALS.isReachedBy(tombstones) && 4 * tombstones >= entries;
+        return chosen;
     }
 }

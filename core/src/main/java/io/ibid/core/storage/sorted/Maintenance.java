@@ -142,11 +142,6 @@ final class Maintenance {
                 startErasure();
             }
         }
-        if (!merges.isFullPending()
-                && !merges.isDeferred()
-                && DeadData.slowsScans(head.view().version())) {
-            merges.requestFull();
-        }
         boolean hasMerged = merges.step();
         erasureSteps++;
         if (erasure == Erasure.MERGING && !merges.isFullPending()) {

@@ -24,6 +24,7 @@ final class Merge implements AutoCloseable {
 
     private final TableFiles tables;
     private final Catalog catalog;
+    private final List<Run> older;
     private final List<Run> inputs;
     private final MergedSources<RunSource> sources;
     private final long tableBytes;
@@ -41,10 +42,12 @@ final class Merge implements AutoCloseable {
     private final int start;
     private int end;
 
-    Merge(TableFiles tables, Catalog catalog, List<Run> inputs, int start, long tableBytes) {
+    /** @param runs those of the store, up to the newest input */
+    Merge(TableFiles tables, Catalog catalog, List<Run> runs, int start, long tableBytes) {
         this.tables = tables;
         this.catalog = catalog;
-        this.inputs = List.copyOf(inputs);
+        older = List.copyOf(runs.subList(0, start));
+        inputs = List.copyOf(runs.subList(start, runs.size()));
         this.start = start;
         this.tableBytes = tableBytes;
         spareBytes = Math.max(0, tables.folder.freeBytes() - RESERVED_BYTES);
@@ -112,19 +115,25 @@ final class Merge implements AutoCloseable {
         return bytes;
     }
 
-    /** Without an older run, a tombstone has nothing left to hide. */
-    private boolean dropsTombstones() {
-        return start == 0;
+    /** A tombstone is needed only while an older run may have its key. */
+    private boolean mayHideOlder(byte[] key) {
+        long hash = BloomFilter.hash(key);
+        for (Run run : older) {
+            if (run.mayContain(key, hash)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private boolean canKeep(Table table) {
         return table.bytes() >= tableBytes / SMALL_TABLE_DIVISOR
-                && !(dropsTombstones() && table.tombstones > 0)
+                && !(older.isEmpty() && table.tombstones > 0)
                 && sources.isAloneThrough(table.lastKey);
     }
 
     private void copy(byte[] key, RunSource source) throws IOException {
-        if (source.isTombstone() && dropsTombstones()) {
+        if (source.isTombstone() && !mayHideOlder(key)) {
             return;
         }
         if (writer == null) {

@@ -115,9 +115,13 @@ final class Merges implements AutoCloseable {
     private void startIfDue() {
         long request = fullRequested.get(); // before the runs, so that they include what the request is about
         List<Run> runs = runs();
+        int purgeFrom = DeadData.oldestRunToPurge(
+                runs, Math.max(firstWaiting(), runs.size() - TableThreshold.MERGE_RUNS_MAX.intValue()));
         if (request > fullCompleted && stack.isEmpty()) {
             int width = TableThreshold.MERGE_RUNS_MAX.cap(runs.size());
             start(runs, runs.size() - width, width, width == runs.size() ? request : 0);
+        } else if (!isDeferred && purgeFrom < runs.size()) {
+            start(runs, purgeFrom, runs.size() - purgeFrom, 0);
         } else if (!isDeferred || DiskThreshold.DEFERRED_MERGE_FILES.isReachedBy(runs.size() - firstWaiting())) {
             startTiered(runs);
         }
@@ -155,8 +159,7 @@ final class Merges implements AutoCloseable {
     private void start(List<Run> runs, int start, int width, long fulfils) {
         long tableBytes = DiskThreshold.SST_FILE_BYTES.cap(
                 Math.max(options.memtableLimit(), head.view().version().bytes / TABLES_PER_STORE));
-        stack.push(
-                new Active(new Merge(tables, catalog, runs.subList(start, start + width), start, tableBytes), fulfils));
+        stack.push(new Active(new Merge(tables, catalog, runs.subList(0, start + width), start, tableBytes), fulfils));
     }
 
     @Override

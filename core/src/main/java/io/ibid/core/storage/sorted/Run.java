@@ -67,6 +67,12 @@ final class Run {
         return at == lastKeys.length || hides(key) ? null : tables.get(at).get(key, hash);
     }
 
+    /** False if it certainly has no entry with this key. Reads at most a filter. */
+    boolean mayContain(byte[] key, long hash) {
+        int at = tableOf(key);
+        return at < lastKeys.length && !hides(key) && tables.get(at).mayContain(key, hash);
+    }
+
     /** The difference of two ranks is the count of entries between their keys. */
     long rank(byte[] key) {
         byte[] visible = hides(key) ? floor : key;

@@ -81,8 +81,7 @@ final class Table {
     /** As {@link Memtable#get}, for a key that is at most {@link #lastKey}. */
     byte @Nullable [] get(byte[] key, long hash) {
         int partition = partitionOf(key);
-        if (!BloomFilter.mayContain(
-                metadata(partitions[partition].filter, partitions[partition].firstSlot + 1), hash)) {
+        if (!mayContain(partitions[partition], hash)) {
             return null;
         }
         Block index = index(partition);
@@ -96,6 +95,15 @@ final class Table {
         byte[] value = new Block(plain, read(frame, true, plain)).get(key);
         files.plainBuffer.giveBack(plain);
         return value;
+    }
+
+    /** Asks only the filter, for a key that is at most {@link #lastKey}. */
+    boolean mayContain(byte[] key, long hash) {
+        return mayContain(partitions[partitionOf(key)], hash);
+    }
+
+    private boolean mayContain(Partition partition, long hash) {
+        return BloomFilter.mayContain(metadata(partition.filter, partition.firstSlot + 1), hash);
     }
 
     /** How many entries lie below a key that is at most {@link #lastKey}. */
