@@ -74,6 +74,7 @@ class CoreArchitectureTest {
         IMPORTS.put("remote", List.of("auth", "channel", "route", "value", "env"));
         IMPORTS.put("mesh", List.of("auth", "channel", "value", "env"));
         IMPORTS.put("revocation", List.of("auth", "channel", "store", "value", "env"));
+        IMPORTS.put("redelivery", List.of("auth", "channel", "store", "crdt", "storage", "value", "env"));
         IMPORTS.put("settings", List.of("query", "value"));
         IMPORTS.put(
                 "database",
@@ -87,6 +88,7 @@ class CoreArchitectureTest {
                         "live",
                         "mesh",
                         "query",
+                        "redelivery",
                         "remote",
                         "revocation",
                         "route",

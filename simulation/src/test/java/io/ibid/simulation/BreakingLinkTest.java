@@ -278,10 +278,24 @@ class BreakingLinkTest extends SessionFixture {
     @ParameterizedTest
     @EnumSource
     void a_restored_server_and_its_device_exchange_what_they_lack(Link kind) {
+        exchangeAfterRestore(kind, false);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("long")
+    void a_restored_server_also_gets_the_copies_of_evicted_orders(Link kind) {
+        exchangeAfterRestore(kind, true);
+    }
+
+    private void exchangeAfterRestore(Link kind, boolean keepsCopies) {
         start(kind, MENU, OPEN_ORDERS);
         insertOrders(server, DOCUMENTS / 2, 1, 1);
         List<String> closed = insertOrders(device, DOCUMENTS / 2, 0, 1);
         sync();
+        if (!keepsCopies) {
+            set(device, "evict_unsynced_documents_max", Value.of(0));
+        }
         evict(closed);
         PowerCutStorage backup = server.disk().copy(1);
         List<String> lost = insertOrders(device, DOCUMENTS / 2, 1, 1);
@@ -290,7 +304,7 @@ class BreakingLinkTest extends SessionFixture {
         server.restore(backup, true);
         lab.start(server, List.of());
         List<String> later = insertOrders(server, DOCUMENTS / 2, 1, 1);
-        exchangeWithin(3 * DOCUMENTS * DOCUMENT_BYTES);
+        exchangeWithin(3L * (DOCUMENTS + (keepsCopies ? closed.size() : 0)) * DOCUMENT_BYTES);
         assertThat(hasAll(server, lost)).isTrue();
         assertThat(hasAll(device, later)).isTrue();
     }

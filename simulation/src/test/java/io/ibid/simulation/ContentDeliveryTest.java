@@ -189,6 +189,7 @@ class ContentDeliveryTest {
         fixture.connect(till, fixture.server);
         fixture.awaitDelivery(till, photo);
         fixture.disconnect(till, fixture.server);
+        SessionFixture.set(till, "evict_keep_delivered_hours", Value.of(0));
         fixture.lab.run(TWO_COLLECTIONS_MS);
         assertThat(stores(till, photo)).isFalse();
     }

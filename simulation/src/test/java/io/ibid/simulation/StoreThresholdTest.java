@@ -123,6 +123,28 @@ class StoreThresholdTest {
     }
 
     @Test
+    void a_device_remembers_only_its_newest_delivered_evictions_and_only_for_a_time() {
+        Tuning tuning = Tuning.production()
+                .with(StoreThreshold.DELIVERED_EVICTION_DOCUMENTS, 4)
+                .with(StoreThreshold.DELIVERED_EVICTION_MS, 2 * 3_600_000L);
+        try (Tuning.Scope scope = install(tuning)) {
+            RestoredServerTest.Shop shop = new RestoredServerTest.Shop();
+            SessionFixture.set(shop.till, "evict_keep_delivered_hours", Value.of(0));
+            shop.finishAndEvict("a", "b", "c", "d", "e");
+            assertThat(shop.kept().documents()).isEqualTo(4);
+            shop.finishAndEvict("f");
+            shop.restoreAndConnect();
+            assertThat(RestoredServerTest.losses(shop.till)).containsExactly("c", "d", "f");
+
+            shop.disconnect();
+            shop.lab.run(90 * 60_000L);
+            assertThat(shop.kept().documents()).isEqualTo(3);
+            shop.lab.run(2 * 3_600_000L);
+            assertThat(shop.kept().documents()).isZero();
+        }
+    }
+
+    @Test
     void too_many_former_rights_cover_every_document() {
         try (Tuning.Scope scope = install(StoreThreshold.FORMER_RIGHTS_BYTES, 100)) {
             Shops shops = new Shops();

@@ -453,7 +453,7 @@ final class ShopDayTest {
         chain.awaitNone("the price has returned", this::withWrongMenu);
     }
 
-    /** A restore loses what all devices have evicted since the backup, so none evicts until the server has caught up. */
+    /** No device evicts until the server has caught up. {@code RestoredServerCommandsTest} has evictions. */
     private void theServerIsRestored() throws Exception {
         note("the server is backed up");
         settle();

@@ -10,7 +10,8 @@ public enum ChannelId {
     ATTACHMENTS(2, "attachments"),
     REMOTE_QUERIES(3, "remote queries"),
     REVOCATIONS(4, "revocations"),
-    CIRCUITS(5, "circuits");
+    CIRCUITS(5, "circuits"),
+    LOSSES(6, "losses");
 
     public static final int HEADER_BYTES = 2;
 

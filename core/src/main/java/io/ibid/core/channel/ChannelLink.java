@@ -34,6 +34,11 @@ public interface ChannelLink {
         return false;
     }
 
+    /** Whether the remote peer has the channel of losses. */
+    default boolean reportsLosses() {
+        return false;
+    }
+
     /** Whether this side dialled, and so chose the remote peer. */
     boolean isDialler();
 

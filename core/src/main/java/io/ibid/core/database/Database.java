@@ -13,17 +13,21 @@ import io.ibid.core.mesh.ConnectionChooser;
 import io.ibid.core.mesh.MeshTopology;
 import io.ibid.core.mesh.Presence;
 import io.ibid.core.mesh.PresenceGraph;
+import io.ibid.core.redelivery.Redelivery;
+import io.ibid.core.redelivery.Trimming;
 import io.ibid.core.remote.RemoteQueries;
 import io.ibid.core.remote.RoutedQueries;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.route.Circuits;
 import io.ibid.core.route.Tunnels;
 import io.ibid.core.settings.Catalogue;
+import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.LocalState;
 import io.ibid.core.store.Losses;
 import io.ibid.core.store.Store;
+import io.ibid.core.store.decision.KeepingPolicy;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.sync.SyncEngine;
@@ -58,6 +62,7 @@ public final class Database {
     private final Indexing indexing;
     private final Revocations revocations;
     private final LoginChanges logins;
+    private final Trimming trimming;
 
     /** Opens or creates the database on the environment's durable storage. Blocks; called before the loop runs. */
     public Database(Env env, DatabaseConfig config) {
@@ -147,18 +152,38 @@ public final class Database {
         this.routedQueries = new RoutedQueries(
                 remoteQueries,
                 new Tunnels(circuits, presence::graph, revocations::find, env.clock(), env.timers(), env.offload()));
+        Redelivery redelivery =
+                new Redelivery(config.sync().isServer(), env.timers(), store::published, writer, sync.deliveries());
+        sync.deliveries().setKeeping(this::keeping);
+        sync.deliveries().whenRolledBack(redelivery::onRollback);
+        this.trimming =
+                new Trimming(env, store::published, writer, this::keeping, attachments::discard, redelivery::onTrimmed);
+        publisher.listen(trimming::onCommit);
+        writer.whenDiskIsFull(trimming::onDiskFull);
         // Earlier channels get the capacity of a paced link first, and a remote query must not wait for a whole
         // attachment.
-        List.of(circuits, attachments, presence, remoteQueries, revocations).forEach(sync::addSideChannel);
+        List.of(circuits, attachments, presence, remoteQueries, revocations, redelivery)
+                .forEach(sync::addSideChannel);
         this.settings = new ActiveSettings(parameters, sync, presence, chooser, revocations, liveQueries);
         this.smallPeerInfo = new SmallPeerInfo(this, presence, env);
         settings.apply();
         new Housekeeping(this, env.timers(), config).start();
         attachments.collect(
                 () -> TimeUnit.SECONDS.toMillis(parameters.current().get(Catalogue.ATTACHMENT_GRACE_SECONDS)));
-        this.logins = new LoginChanges(this, env, config);
+        this.logins = new LoginChanges(this, env, config, trimming);
         this.indexing = new Indexing(writer);
         writer.whenRecovered(indexing::resume);
+    }
+
+    /** Any thread. An app that lets EVICT discard undelivered changes wants no delivered ones kept either. */
+    private KeepingPolicy keeping() {
+        ParameterValues values = parameters.current();
+        return values.get(Catalogue.EVICT_UNSYNCED_DOCUMENTS_MAX) == 0
+                ? KeepingPolicy.NONE
+                : new KeepingPolicy(
+                        TimeUnit.HOURS.toMillis(values.get(Catalogue.EVICT_KEEP_DELIVERED_HOURS)),
+                        values.get(Catalogue.EVICT_KEEP_DELIVERED_BYTES),
+                        writer::hasSpace);
     }
 
     private void announceTopics() {
@@ -196,6 +221,7 @@ public final class Database {
     public void parametersChanged() {
         settings.apply();
         attachments.graceChanged();
+        trimming.onSettingsChanged();
     }
 
     /** Any thread. The settings for a statement that begins now. */

@@ -4,6 +4,7 @@ import io.ibid.core.env.Clock;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.change.Change;
+import io.ibid.core.store.record.DeliveredKeys;
 import java.util.function.LongSupplier;
 
 /**
@@ -37,6 +38,11 @@ public final class DiskReserve {
     /** Decides whether a write leaves the reserve intact. */
     public interface Disk {
         boolean fits(long bytes);
+
+        /** As {@link #fits}, without making room. A transaction may be open. */
+        default boolean hasSpare(long bytes) {
+            return fits(bytes);
+        }
 
         /** Whether so much is free that writes need no check for a while. */
         default boolean hasPlenty() {
@@ -81,6 +87,10 @@ public final class DiskReserve {
         return disk.fits(RESUME_BYTES);
     }
 
+    boolean hasSpare(long bytes) {
+        return disk.hasSpare(bytes);
+    }
+
     /** Throws unless so many bytes fit beside the reserve. */
     void require(long bytes) {
         if (bytes > 0 && !disk.fits(bytes)) {
@@ -116,6 +126,7 @@ public final class DiskReserve {
             case Change.Indexing indexing -> 1;
             default ->
                 change.sidePuts().stream()
+                        .filter(put -> !DeliveredKeys.contains(put.key())) // such a put shrinks a copy, or is tiny
                         .mapToLong(put -> put.value() == null ? 0 : put.value().length)
                         .sum();
         };

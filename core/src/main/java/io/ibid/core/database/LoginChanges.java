@@ -7,6 +7,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.redelivery.Trimming;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.decision.Decision;
 import io.ibid.core.store.decision.LoginDecision;
@@ -36,6 +37,7 @@ final class LoginChanges {
     private final Database database;
     private final Env env;
     private final Deliveries deliveries;
+    private final Trimming trimming;
     private final boolean isServer;
     private final boolean evictsForbidden;
 
@@ -63,7 +65,8 @@ final class LoginChanges {
      */
     private record Queued(Rights rights, long lastCommitMax) {}
 
-    LoginChanges(Database database, Env env, DatabaseConfig config) {
+    LoginChanges(Database database, Env env, DatabaseConfig config, Trimming trimming) {
+        this.trimming = trimming;
         this.database = database;
         this.env = env;
         this.deliveries = database.sync().deliveries();
@@ -147,7 +150,7 @@ final class LoginChanges {
             }
             Runnable end = () -> submit(sweep::end, ended -> restore(login.restore()));
             if (sweep.mayLeaveContents()) {
-                discardContents(end);
+                trimming.dropForbidden(unlessFailed(() -> discardContents(end)));
             } else {
                 end.run();
             }
@@ -156,13 +159,17 @@ final class LoginChanges {
 
     /** The store does not know which documents these contents had, so any of them may be forbidden. */
     private void discardContents(Runnable next) {
-        database.attachments().discardUnreferenced(failure -> {
+        database.attachments().discardUnreferenced(unlessFailed(next));
+    }
+
+    private Consumer<@Nullable Throwable> unlessFailed(Runnable next) {
+        return failure -> {
             if (failure == null) {
                 next.run();
             } else {
                 retryLater(failure);
             }
-        });
+        };
     }
 
     /** A later login sweeps by its own rules. Sessions already follow those, and would bring back whatever an earlier sweep evicts. */

@@ -82,6 +82,9 @@ public final class WritePath implements Writer {
     /** Loop only. */
     private Writer contentWriter = this;
 
+    /** Loop only. */
+    private Runnable fullDiskListener = () -> {};
+
     /** Whether a probe is scheduled. Loop only. */
     private boolean isProbing;
 
@@ -202,6 +205,9 @@ public final class WritePath implements Writer {
             isProbing = true;
             timers.after(PROBE_INTERVAL_MS, () -> {
                 isProbing = false;
+                if (readOnly.admitsRemovals()) {
+                    fullDiskListener.run();
+                }
                 submit(head -> Change.NOTHING, decided -> scheduleProbe());
             });
         }
@@ -344,6 +350,16 @@ public final class WritePath implements Writer {
     /** Calls the listener on the loop whenever the storage has recovered, so that work which a failure has ended can continue. */
     public void whenRecovered(Runnable listener) {
         recoveryListeners.add(listener);
+    }
+
+    /** Sets the listener that the loop calls every second while only the {@link DiskReserve} is left. */
+    void whenDiskIsFull(Runnable listener) {
+        fullDiskListener = listener;
+    }
+
+    /** Lock holder. Whether the database accepts writes, and so many bytes fit beside the reserve. */
+    boolean hasSpace(long bytes) {
+        return !isReadOnly() && reserve.hasSpare(bytes);
     }
 
     /** Sets the listener that the lock holder calls for each commit, before that waits for its fsync. */

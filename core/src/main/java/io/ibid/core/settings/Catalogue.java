@@ -75,6 +75,10 @@ public final class Catalogue {
             "attachment_grace_seconds", new Whole(1, 3_153_600_000L), Value.of(600), Value.of(2_592_000), AT_ONCE));
     public static final Parameter<Long> EVICT_UNSYNCED_DOCUMENTS_MAX =
             whole("evict_unsynced_documents_max", 0, 100_000, AT_ONCE);
+    public static final Parameter<Long> EVICT_KEEP_DELIVERED_HOURS =
+            added("evict_keep_delivered_hours", new Whole(0, 876_000), Value.of(48), AT_ONCE);
+    public static final Parameter<Long> EVICT_KEEP_DELIVERED_BYTES =
+            whole("evict_keep_delivered_bytes", 0, 32 << 20, AT_ONCE);
 
     // ---- system collections and observers
 

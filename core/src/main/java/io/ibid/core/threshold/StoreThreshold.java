@@ -97,6 +97,10 @@ public enum StoreThreshold implements Threshold {
     FORMER_RIGHTS_BYTES(Range.limit(16 << 10)),
     /** The most documents that {@code system:undelivered} lists as waiting, and the most that it lists for another reason. */
     UNDELIVERED_ROWS(Range.limit(20_000)),
+    /** How many evicted documents a store remembers having delivered to a server. */
+    DELIVERED_EVICTION_DOCUMENTS(Range.limit(20_000)),
+    /** How long it remembers one at least, unless it has too many. */
+    DELIVERED_EVICTION_MS(Range.limit(35 * 24 * 3_600_000L)),
     /** The most rows of {@code system:losses}, besides the one that counts the omitted rows. */
     LOSS_ROWS(Range.limit(10_000)),
     /** How many collections a device lists in {@code __small_peer_info}. */

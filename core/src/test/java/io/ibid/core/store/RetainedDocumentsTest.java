@@ -82,7 +82,7 @@ class RetainedDocumentsTest {
     }
 
     private void release(List<RetainedDocuments.Entry> entries) {
-        store.write((Change) new ReleaseDecision(entries).decide(store.store.head()));
+        store.write((Change) new ReleaseDecision(entries, DeliveryStatus.NONE).decide(store.store.head()));
     }
 
     @Test

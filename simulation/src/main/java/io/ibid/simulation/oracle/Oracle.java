@@ -138,6 +138,7 @@ public final class Oracle {
             }
             switch (document) {
                 case Change.Release release -> throw new AssertionError("no transaction releases " + release.key());
+                case Change.Redeliver again -> throw new AssertionError("no transaction redelivers " + again.key());
                 case Change.Evict evict -> {
                     shown(peer).evicted.merge(evict.key(), head.vv(evict.key()), VersionVector::join);
                     evictedWrites.evicted(peer, evict.key(), head.commitId() + 1);

@@ -79,8 +79,13 @@ final class VolumeSpace implements DiskReserve.Disk {
 
     @Override
     public boolean fits(long bytes) {
+        return hasSpare(bytes) || (reclaim() && hasSpare(bytes));
+    }
+
+    @Override
+    public boolean hasSpare(long bytes) {
         try {
-            return volume.reserve(bytes + reserveBytes()) || (reclaim() && volume.reserve(bytes + reserveBytes()));
+            return volume.reserve(bytes + reserveBytes());
         } catch (IOException e) {
             throw Failures.of("allocate space", volume.path, e);
         }

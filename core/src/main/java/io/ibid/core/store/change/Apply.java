@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -63,6 +64,7 @@ public final class Apply {
     private final FeedWriter feeds;
     private final TableWriter tables;
     private final RetainedWriter retained;
+    private final DeliveredWriter delivered;
     private final PurgeRecords purgeRecords;
     private final List<Touch> touched = new ArrayList<>();
     private final List<DocumentKey> repairs = new ArrayList<>();
@@ -85,6 +87,7 @@ public final class Apply {
         this.feeds = new FeedWriter(base, batch, commit, change.hlc());
         this.tables = new TableWriter(base, batch, feeds, commit, change.node(), actor, trustsReferences);
         this.retained = new RetainedWriter(base, batch, commit);
+        this.delivered = new DeliveredWriter(base, batch, commit, change);
         this.purgeRecords = new PurgeRecords(base);
     }
 
@@ -125,6 +128,7 @@ public final class Apply {
         }
         tables.finish();
         retained.finish();
+        delivered.finish();
         return new Applied(
                 batch,
                 head,
@@ -180,6 +184,10 @@ public final class Apply {
                 retain(evict);
             }
             case Change.Release release -> release(collection, release);
+            case Change.Redeliver(DocumentKey key) -> {
+                retained.retain(key, writer.encode(delivered.take(key), Arrivals.PENDING, change.hlc()));
+                evicts = true;
+            }
             case Change.Write write -> {
                 retain(write.evicted());
                 Edited edited = write.edited();
@@ -206,6 +214,10 @@ public final class Apply {
         List<RetainedDocuments.Copy> copies = retained.release(key, release.users());
         if (copies.isEmpty()) {
             return;
+        }
+        if (release.keep() != null) {
+            delivered.keep(
+                    key, copies.stream().map(RetainedDocuments.Copy::record).toList(), release.keep());
         }
         Record record = base.record(key);
         if (record == null) {
@@ -241,6 +253,10 @@ public final class Apply {
     }
 
     private void retain(Change.@Nullable Evict evict) {
+        if (evict != null && evict.keep() != null) {
+            delivered.keep(evict.key(), List.of(Objects.requireNonNull(base.record(evict.key()))), evict.keep());
+            evicts = true;
+        }
         if (evict != null && evict.retained() != null) {
             retained.retain(evict.key(), encoded(evict.retained()));
             evicts = true;

@@ -220,8 +220,17 @@ public sealed interface Change extends Proposal {
      *
      * @param stub the stub that the document leaves
      * @param retained the copy to keep until a remote peer has its changes; null for none
+     * @param keep what to keep of the stored version, which is delivered; null for nothing
      */
-    record Evict(DocumentKey key, Stub stub, @Nullable Edited retained) implements DocumentChange {
+    record Evict(
+            DocumentKey key,
+            Stub stub,
+            @Nullable Edited retained,
+            @Nullable Keep keep) implements DocumentChange {
+        public Evict(DocumentKey key, Stub stub, @Nullable Edited retained) {
+            this(key, stub, retained, null);
+        }
+
         public Evict(DocumentKey key, Stub stub) {
             this(key, stub, null);
         }
@@ -232,6 +241,21 @@ public sealed interface Change extends Proposal {
      *
      * @param isAlone false if a write or an eviction of the document follows in the same change. Otherwise the release counts as another
      *     eviction, since remote peers take this node to have what it sent
+     * @param keep what to keep of the copies, if they are delivered; null for nothing
      */
-    record Release(DocumentKey key, List<Integer> users, boolean isAlone) implements DocumentChange {}
+    record Release(
+            DocumentKey key,
+            List<Integer> users,
+            boolean isAlone,
+            @Nullable Keep keep) implements DocumentChange {}
+
+    /**
+     * Makes a {@link io.ibid.core.store.image.DeliveredEviction} of a version that leaves this node.
+     *
+     * @param commit a server whose resume token has reached it has the version
+     */
+    record Keep(long wallMs, long commit, boolean hasCopy) {}
+
+    /** Makes the copy of a delivered eviction a retained copy of the present user. */
+    record Redeliver(DocumentKey key) implements DocumentChange {}
 }

@@ -8,6 +8,7 @@ import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.image.RetainedDocuments.Size;
 import io.ibid.core.store.image.Suspension;
 import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DeliveredKeys;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.RecordWriter;
@@ -24,6 +25,7 @@ final class RetainedCheck {
     private final Image image;
     private final RetainedDocuments retained;
     private final RecordWriter writer;
+    private final DeliveredCheck delivered;
     private final SortedMap<String, Size> found = new TreeMap<>();
 
     RetainedCheck(Check check, Image image) {
@@ -31,9 +33,14 @@ final class RetainedCheck {
         this.image = image;
         this.retained = new RetainedDocuments(image);
         this.writer = new RecordWriter(image.names());
+        this.delivered = new DeliveredCheck(check, image);
     }
 
     void entry(byte[] key, byte[] value) {
+        if (DeliveredKeys.contains(key)) {
+            delivered.row(key);
+            return;
+        }
         switch (key.length > 1 ? key[1] : -1) {
             case RetainedKeys.COPY, RetainedKeys.USER_COPY -> copy(key, value);
             case RetainedKeys.SUSPENSION -> {
@@ -95,6 +102,7 @@ final class RetainedCheck {
     }
 
     void finish() {
+        delivered.finish();
         byte[] sizes = RetainedKeys.prefix(RetainedKeys.SIZE);
         try {
             check.expect(

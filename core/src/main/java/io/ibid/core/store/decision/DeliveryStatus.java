@@ -29,6 +29,16 @@ public interface DeliveryStatus {
     /** Whether changes of the collection are meant to reach a remote peer. */
     boolean isExpected(String collection);
 
+    /** Whether changes of the collection are delivered only once a server has them. */
+    default boolean endsAtServer(String collection) {
+        return false;
+    }
+
+    /** What is kept of evicted documents that a server has. */
+    default KeepingPolicy keeping() {
+        return KeepingPolicy.NONE;
+    }
+
     /** Whether this store must also deliver the changes that it has received from others, as a regional server's must. */
     default boolean answersForAllAuthors() {
         return false;

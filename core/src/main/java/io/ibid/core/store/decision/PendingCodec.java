@@ -21,6 +21,7 @@ final class PendingCodec {
     private static final int DOT = 4;
     private static final int ENCODED = 8;
     private static final int RETAINED = 16;
+    private static final int KEPT = 32;
 
     private PendingCodec() {}
 
@@ -29,17 +30,22 @@ final class PendingCodec {
         Dot dot = pending.dot();
         Encoded encoded = pending.encoded();
         Edited retained = evicted == null ? null : evicted.retained();
+        Change.Keep keep = evicted == null ? null : evicted.keep();
         ByteWriter out = new ByteWriter(pending.encodedBytes() + 80);
         out.u8((pending.isChanged() ? CHANGED : 0)
                 | (evicted == null ? 0 : EVICTED)
                 | (dot == null ? 0 : DOT)
                 | (encoded == null ? 0 : ENCODED)
-                | (retained == null ? 0 : RETAINED));
+                | (retained == null ? 0 : RETAINED)
+                | (keep == null ? 0 : KEPT));
         if (encoded != null) {
             write(out, encoded);
         }
         if (retained != null) {
             write(out, retained.encoded());
+        }
+        if (keep != null) {
+            out.zigzag(keep.wallMs()).varint(keep.commit()).u8(keep.hasCopy() ? 1 : 0);
         }
         out.varint(pending.savepoint);
         if (evicted != null) {
@@ -63,9 +69,11 @@ final class PendingCodec {
         int flags = in.u8();
         Encoded encoded = (flags & ENCODED) == 0 ? null : encoded(in);
         Edited retained = (flags & RETAINED) == 0 ? null : new Edited(key, image, null, encoded(in));
+        Change.Keep keep = (flags & KEPT) == 0 ? null : new Change.Keep(in.zigzag(), in.varint(), in.u8() != 0);
         int savepoint = in.varint(Integer.MAX_VALUE);
-        Change.Evict evicted =
-                (flags & EVICTED) == 0 ? null : new Change.Evict(key, Stub.read(new ByteReader(in.blob())), retained);
+        Change.Evict evicted = (flags & EVICTED) == 0
+                ? null
+                : new Change.Evict(key, Stub.read(new ByteReader(in.blob())), retained, keep);
         Dot dot = (flags & DOT) == 0 ? null : new Dot(in.fixed64(), Actor.of(in.bytes(Actor.LENGTH)));
         in.expectEnd();
         Pending pending = Pending.load(image, key);

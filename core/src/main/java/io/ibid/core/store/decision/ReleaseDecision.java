@@ -9,25 +9,28 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/**
- * Drops retained copies that a remote peer has confirmed. A copy that a later eviction has replaced stays.
- *
- */
-public record ReleaseDecision(List<RetainedDocuments.Entry> confirmed) implements Decision {
+/** Drops retained copies that a remote peer has confirmed. A copy that a later eviction has replaced stays. */
+public record ReleaseDecision(List<RetainedDocuments.Entry> confirmed, DeliveryStatus delivery) implements Decision {
     @Override
     public Proposal decide(Head head) {
         RetainedDocuments retained = new RetainedDocuments(head.image());
-        SortedMap<DocumentKey, List<Integer>> users = new TreeMap<>();
+        SortedMap<DocumentKey, List<RetainedDocuments.Copy>> delivered = new TreeMap<>();
         for (RetainedDocuments.Entry entry : confirmed) {
             for (RetainedDocuments.Copy copy : retained.copies(entry.key())) {
                 if (copy.entry().equals(entry)) {
-                    users.computeIfAbsent(entry.key(), first -> new ArrayList<>())
-                            .add(copy.user());
+                    delivered
+                            .computeIfAbsent(entry.key(), first -> new ArrayList<>())
+                            .add(copy);
                 }
             }
         }
         List<Change.DocumentChange> releases = new ArrayList<>();
-        users.forEach((key, numbers) -> releases.add(new Change.Release(key, numbers, true)));
+        Keeper keeper = new Keeper(head, delivery);
+        delivered.forEach((key, copies) -> releases.add(new Change.Release(
+                key,
+                copies.stream().map(RetainedDocuments.Copy::user).toList(),
+                true,
+                keeper.ofReleased(key, copies))));
         return releases.isEmpty()
                 ? Change.NOTHING
                 : new Change.Local(

@@ -240,7 +240,7 @@ final class Retainer {
         givenUp.forEach(copy ->
                 users.computeIfAbsent(copy.key(), first -> new ArrayList<>()).add(copy.user()));
         List<Change.DocumentChange> releases = new ArrayList<>();
-        users.forEach((key, numbers) -> releases.add(new Change.Release(key, numbers, !isChanged.test(key))));
+        users.forEach((key, numbers) -> releases.add(new Change.Release(key, numbers, !isChanged.test(key), null)));
         return releases;
     }
 }

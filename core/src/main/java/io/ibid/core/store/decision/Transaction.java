@@ -74,6 +74,7 @@ public final class Transaction implements Target {
     private final PendingTable pendings;
     private final Expected expected;
     private final Retainer retainer;
+    private final Keeper keeper;
     private final List<SidePut> sidePuts = new ArrayList<>();
 
     /** The written documents that had tokens before the transaction. */
@@ -101,6 +102,7 @@ public final class Transaction implements Target {
         this.nextEpoch = image.identity().epoch();
         this.actor = head.actor(nextEpoch);
         this.retainer = new Retainer(head.newest(), image, settings.retention());
+        this.keeper = new Keeper(head, settings.retention().delivery());
     }
 
     @Override
@@ -297,9 +299,13 @@ public final class Transaction implements Target {
         if (copy != null) {
             // What this transaction has written leaves the store with the copy, so the stub must cover it.
             evicted = new Change.Evict(
-                    pending.key, stubAfterEviction(pending.stubAfterWrite(), record), retained(pending, copy));
+                    pending.key,
+                    stubAfterEviction(pending.stubAfterWrite(), record),
+                    retained(pending, copy),
+                    evicted == null ? null : evicted.keep());
         } else if (evicted == null && pending.base != null) {
-            evicted = new Change.Evict(pending.key, stubAfterEviction(pending.stub(), pending.base));
+            evicted = new Change.Evict(
+                    pending.key, stubAfterEviction(pending.stub(), pending.base), null, keeper.ofStored(pending.base));
         }
         pending.evict(evicted);
         pendings.written(pending.encodedBytes());
@@ -329,7 +335,7 @@ public final class Transaction implements Target {
             return hadContents;
         }
         sidePuts.add(Suspension.removal(image, user, key));
-        evictWithoutTrace(pending, null);
+        evictWithoutTrace(pending, null, null);
         return true;
     }
 
@@ -362,7 +368,7 @@ public final class Transaction implements Target {
             sidePuts.add(
                     retainer.suspension(key, Math.max(record.commit(), earlier == null ? 0 : earlier.commit()), true));
         }
-        evictWithoutTrace(pending, copy);
+        evictWithoutTrace(pending, copy, copy == null ? keeper.ofStored(record) : null);
     }
 
     /** Suspends a copy that the present user leaves to another user. */
@@ -370,18 +376,18 @@ public final class Transaction implements Target {
         sidePuts.add(retainer.suspension(copy.key(), copy.commit(), earlier != null && earlier.wasVisible()));
         Pending pending = load(copy.key());
         if (pending.base == null && pending.stub().copy() != null) {
-            evictWithoutTrace(pending, copy.document());
+            evictWithoutTrace(pending, copy.document(), null);
         }
     }
 
     /** Leaves no copy in the stub, with which the next write of the document would bring the evicted changes back. */
-    private void evictWithoutTrace(Pending pending, @Nullable Document copy) {
+    private void evictWithoutTrace(Pending pending, @Nullable Document copy, Change.@Nullable Keep keep) {
         note(pending);
         Stub stub = pending.base == null || pending.evicted() != null
                 ? pending.stub()
                 : pending.stub().afterForgetting(pending.base.vv(), actor);
         pending.evict(new Change.Evict(
-                pending.key, counted(stub.withCopy(null)), copy == null ? null : retained(pending, copy)));
+                pending.key, counted(stub.withCopy(null)), copy == null ? null : retained(pending, copy), keep));
         pendings.written(pending.encodedBytes());
     }
 

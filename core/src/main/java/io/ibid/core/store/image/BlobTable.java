@@ -72,10 +72,14 @@ public final class BlobTable {
 
     /** Whether a state has all of a content. */
     public static boolean isWhole(Snapshot snapshot, AttachmentId id) {
+        Head head = head(snapshot, id);
+        return head != null && head.isWhole();
+    }
+
+    public static @Nullable Head head(Snapshot snapshot, AttachmentId id) {
         byte[] key = Keys.attachment(Keys.BLOB_HEAD, id);
         byte[] value = snapshot.get(key);
-        return value != null
-                && Corruption.read(key, () -> Head.decode(behindCommit(value))).isWhole();
+        return value == null ? null : Corruption.read(key, () -> Head.decode(behindCommit(value)));
     }
 
     /** The contents behind one of them, in the order of their ids, at most so many; null: from the first. */

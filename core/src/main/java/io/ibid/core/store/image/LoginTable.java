@@ -1,5 +1,6 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.auth.Permissions;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
@@ -108,6 +109,12 @@ public final class LoginTable {
     static @Nullable User present(Snapshot snapshot) {
         String name = Integer.toString(presentNumber(snapshot));
         return user(name, LocalStateTable.get(snapshot, USERS, name));
+    }
+
+    /** What the user who has logged in last may do; everything before the first login. */
+    public static Permissions presentPermissions(Image image) {
+        User user = present(image);
+        return user == null ? Permissions.ALL : Permissions.parse(user.permissions());
     }
 
     /** The present user, and the former ones who had retained copies at the last change of user. */

@@ -25,6 +25,9 @@ public record Loss(
     /** A file of this peer was damaged or missing. */
     public static final String DAMAGED = "damaged";
 
+    /** A server has lost changes that it had acknowledged, and the device has no copy left. */
+    public static final String SERVER_ROLLBACK = "serverRollback";
+
     /** Stands for the rows for which the list had no capacity. */
     public static final String OMITTED = "omitted";
 

@@ -8,6 +8,7 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
+import io.ibid.core.store.record.DeliveredKeys;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Record;
@@ -118,8 +119,8 @@ public final class References {
     }
 
     /**
-     * The first accepted document in an accepted collection that refers to the content, be it only by its retained copy or
-     * by an undelivered token. Reads one row for each collection that it skips.
+     * The first accepted document in an accepted collection that refers to the content, be it only by its retained copy, by the
+     * copy of its delivered eviction, or by an undelivered token. Reads one row for each collection that it skips.
      */
     public static @Nullable DocumentKey first(
             Image image, AttachmentId id, Predicate<String> collections, Predicate<DocumentKey> documents) {
@@ -130,6 +131,10 @@ public final class References {
         DocumentKey retained = first(image, RetainedKeys.references(id), collections, documents);
         if (retained != null) {
             return retained;
+        }
+        DocumentKey delivered = first(image, DeliveredKeys.references(id), collections, documents);
+        if (delivered != null) {
+            return delivered;
         }
         UndeliveredContents.Entry undelivered = new UndeliveredContents(image)
                 .first(

@@ -10,6 +10,7 @@ import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.DeliveryStatus;
+import io.ibid.core.store.decision.KeepingPolicy;
 import io.ibid.core.store.decision.ReleaseDecision;
 import io.ibid.core.store.image.Acknowledgement;
 import io.ibid.core.store.image.LocalStateTable;
@@ -34,7 +35,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +75,8 @@ public final class Deliveries implements DeliveryStatus {
     private volatile long exposedUpTo;
 
     private boolean isChangingUser;
+    private volatile Supplier<KeepingPolicy> keeping = () -> KeepingPolicy.NONE;
+    private ObjLongConsumer<PeerKey> rollbackListener = (server, intactUpTo) -> {};
 
     // These only ever become true.
     private volatile boolean expectsUpstream;
@@ -365,6 +370,35 @@ public final class Deliveries implements DeliveryStatus {
         return scope.admits(server) && (server || !expectsServer || !scope.admits(true));
     }
 
+    // ---- servers that lose what they have acknowledged
+
+    @Override
+    public boolean endsAtServer(String collection) {
+        return isExpected(collection) && expectsServer && endsAt(true, collection);
+    }
+
+    @Override
+    public KeepingPolicy keeping() {
+        return keeping.get();
+    }
+
+    /** @param policy callable by any thread */
+    public void setKeeping(Supplier<KeepingPolicy> policy) {
+        keeping = policy;
+    }
+
+    /** Sets who gets the calls of {@link #onRollback} that concern a server. */
+    public void whenRolledBack(ObjLongConsumer<PeerKey> listener) {
+        rollbackListener = listener;
+    }
+
+    /** The remote peer has shown that it may lack our commits after this one, although it has acknowledged them. */
+    public void onRollback(RemotePeer remote, long intactUpTo) {
+        if (remote.isServer()) {
+            rollbackListener.accept(remote.peerKey(), intactUpTo);
+        }
+    }
+
     // ---- retained documents
 
     /** Whether the store still shows the work of a former user, which no session may send under the new login. */
@@ -386,7 +420,7 @@ public final class Deliveries implements DeliveryStatus {
             return;
         }
         int count = SyncThreshold.CHANGE_SCAN_ENTRIES.cap(confirmed.size());
-        writer.submit(new ReleaseDecision(confirmed.subList(0, count)), decided -> {
+        writer.submit(new ReleaseDecision(confirmed.subList(0, count), this), decided -> {
             if (decided instanceof Decided.Failed(Throwable cause)) {
                 log.debug("Dropping the delivered copies of evicted documents failed: {}", cause.getMessage());
                 onFailure.accept(confirmed);

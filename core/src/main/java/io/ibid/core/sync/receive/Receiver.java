@@ -299,6 +299,9 @@ public final class Receiver {
             throw new ProtocolException("RESET is only legal between RESUME and RESUME_OK");
         }
         tokens.invalidate(reset.collections());
+        if (reset.reason() == Message.Reset.Reason.CHAIN || reset.reason() == Message.Reset.Reason.AHEAD) {
+            context.host().deliveries().onRollback(context.remote(), 0);
+        }
         if (reset.reason() != Message.Reset.Reason.FILTER) {
             reconciliation.offerSurplusOf(reset.collections());
         }

@@ -244,6 +244,9 @@ public final class Sender {
             }
             subscriptions.withoutLane().forEach(subscription -> subscription.reset(snapshot.commitId()));
         } else if (resume.commit() > 0) {
+            if (resume.commit() < host.progress(remote).acknowledged()) {
+                host.deliveries().onRollback(remote, resume.commit());
+            }
             lanes.live().subscriptions().addAll(subscriptions.resume(resume));
             unit.resumeAt(resume.commit());
             context.tags().resume(resume.tags());

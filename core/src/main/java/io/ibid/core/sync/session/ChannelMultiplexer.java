@@ -107,6 +107,11 @@ final class ChannelMultiplexer {
         }
 
         @Override
+        public boolean reportsLosses() {
+            return (peer.capabilities() & Message.Hello.LOSSES) != 0;
+        }
+
+        @Override
         public boolean isDialler() {
             return session.link().isDialler();
         }

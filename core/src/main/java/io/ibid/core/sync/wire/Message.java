@@ -83,6 +83,8 @@ public sealed interface Message {
         public static final long SIGNED_VERSIONS = 65_536;
         /** {@link Renew} is understood. */
         public static final long RENEWALS = 262_144;
+        /** The peer has the channel of losses. */
+        public static final long LOSSES = 1_048_576;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;

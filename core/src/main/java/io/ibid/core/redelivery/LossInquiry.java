@@ -1,0 +1,172 @@
+package io.ibid.core.redelivery;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.env.Logs;
+import io.ibid.core.redelivery.LossMessage.Delivered;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.image.DeliveredEviction;
+import io.ibid.core.store.image.DeliveredEvictions;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * A device's end of the channel of losses: asks its server about the delivered evictions that are in doubt and have no copy, a page at a time,
+ * and lists the missing ones in {@code system:losses}. Each response ends the doubt, so sessions of any length make progress. Loop only.
+ */
+final class LossInquiry {
+    private static final Logger log = Logs.of(LossInquiry.class);
+
+    /** The first page passes a link that soon breaks. Each later one may be twice as large. */
+    private static final int FIRST_PAGE_BYTES = 1 << 10;
+
+    private static final int PAGE_BYTES_MAX = 32 << 10;
+
+    private final ChannelLink link;
+    private final Supplier<Published> published;
+    private final Writer writer;
+
+    private Phase phase = new Idle();
+
+    /** The last document of this pass that was asked about or skipped; null before the first. */
+    private @Nullable DocumentKey position;
+
+    private boolean needsAnotherPass;
+    private int pageBytes = FIRST_PAGE_BYTES;
+    private boolean hasWarned;
+
+    private sealed interface Phase {}
+
+    private record Idle() implements Phase {}
+
+    private record Asking(List<Delivered> page) implements Phase {}
+
+    private record Recording() implements Phase {}
+
+    private record Closed() implements Phase {}
+
+    LossInquiry(ChannelLink link, Supplier<Published> published, Writer writer) {
+        this.link = link;
+        this.published = published;
+        this.writer = writer;
+    }
+
+    /** There may be new documents to ask about. */
+    void wake() {
+        if (phase instanceof Idle) {
+            position = null;
+            askNext();
+        } else {
+            needsAnotherPass = true;
+        }
+    }
+
+    void close() {
+        phase = new Closed();
+    }
+
+    private void askNext() {
+        List<Delivered> page = nextPage();
+        if (page.isEmpty()) {
+            phase = new Idle();
+            if (needsAnotherPass) {
+                needsAnotherPass = false;
+                wake();
+            }
+        } else if (link.reportsLosses()) {
+            phase = new Asking(page);
+            link.send(new LossMessage.Ask(page).encode());
+        } else {
+            record(
+                    page,
+                    List.of(
+                            new Loss(
+                                    Loss.SERVER_ROLLBACK,
+                                    "The server " + link.peerKey()
+                                            + " may have lost changes that this peer has evicted and keeps no copy of. Before release 0.4.0, a server cannot tell which.")));
+        }
+    }
+
+    private List<Delivered> nextPage() {
+        List<Delivered> page = new ArrayList<>();
+        ByteWriter encoded = new ByteWriter();
+        try (Published now = published.get()) {
+            Permissions login = LoginTable.presentPermissions(now.image());
+            new DeliveredEvictions(now.image()).forEachInDoubt(position, entry -> {
+                position = entry.key();
+                if (mayAskAbout(entry, login)) {
+                    page.add(new Delivered(entry.key(), entry.uncopied()));
+                    page.getLast().write(encoded);
+                }
+                return page.size() < LossMessage.DOCUMENTS_MAX && encoded.size() < pageBytes;
+            });
+        }
+        pageBytes = page.isEmpty() ? pageBytes : Math.min(2 * pageBytes, PAGE_BYTES_MAX);
+        return page;
+    }
+
+    /** A copy that the login may not send waits for another login, and is asked about when its period has ended. */
+    private boolean mayAskAbout(DeliveredEviction entry, Permissions login) {
+        DocumentKey key = entry.key();
+        return !entry.uncopied().isEmpty()
+                && link.isInScope(key.collection())
+                && (login.mayWrite(key.collection(), key.id())
+                        || (!entry.hasCopy() && login.mayRead(key.collection(), key.id())));
+    }
+
+    void on(LossMessage.Missing missing) {
+        if (!(phase instanceof Asking(List<Delivered> page))
+                || missing.positions().length() > page.size()) {
+            throw new MalformedException("a MISSING that answers no ASK");
+        }
+        Loss loss = new Loss(
+                Loss.SERVER_ROLLBACK,
+                "The server " + link.peerKey()
+                        + " has lost changes that it had acknowledged, and this peer keeps no copy of them.");
+        List<Loss> losses = new ArrayList<>();
+        for (int i = 0; i < page.size(); i++) {
+            if (missing.positions().get(i)) {
+                losses.add(loss.withDocument(page.get(i).key()));
+            }
+        }
+        record(page, losses);
+    }
+
+    private void record(List<Delivered> page, List<Loss> losses) {
+        phase = new Recording();
+        if (!losses.isEmpty() && !hasWarned) {
+            hasWarned = true;
+            log.warn("{} See system:losses", losses.getFirst().detail());
+        }
+        writer.submit(head -> endDoubts(head, page, losses), decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                log.warn(
+                        "Recording what the server has lost failed, and is retried in the next session: {}",
+                        cause.getMessage());
+                close();
+            } else if (phase instanceof Recording) {
+                askNext();
+            }
+        });
+    }
+
+    private static Change endDoubts(Head head, List<Delivered> page, List<Loss> losses) {
+        DeliveredEvictions evictions = new DeliveredEvictions(head.newest().image());
+        List<SidePut> puts = new ArrayList<>(head.lossPuts(losses));
+        page.forEach(document -> puts.add(evictions.doubt(document.key(), false)));
+        return head.localState(puts);
+    }
+}

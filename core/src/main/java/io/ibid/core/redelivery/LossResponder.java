@@ -1,0 +1,116 @@
+package io.ibid.core.redelivery;
+
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.env.Logs;
+import io.ibid.core.redelivery.LossMessage.Delivered;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.PurgeRecords;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
+import org.slf4j.Logger;
+
+/**
+ * A server's end of the channel of losses: tells a device which of its delivered versions are missing here, and lists those in
+ * {@code system:losses}. It lists only documents that the device may write, and reveals only those that it may read. Loop only.
+ */
+final class LossResponder {
+    private static final Logger log = Logs.of(LossResponder.class);
+
+    private final ChannelLink link;
+    private final Writer writer;
+    private boolean isAnswering;
+    private boolean hasWarned;
+
+    LossResponder(ChannelLink link, Writer writer) {
+        this.link = link;
+        this.writer = writer;
+    }
+
+    void on(LossMessage.Ask ask) {
+        if (isAnswering) {
+            throw new MalformedException("an ASK before the response to the last one");
+        }
+        isAnswering = true;
+        Answer answer = new Answer(ask.documents());
+        writer.submit(answer::decide, decided -> {
+            if (decided instanceof Decided.Failed(Throwable cause)) {
+                log.warn(
+                        "Checking for changes that this server has lost failed, and is retried in the next session of {}: {}",
+                        link.peerKey(),
+                        cause.getMessage());
+                return;
+            }
+            isAnswering = false;
+            warnOnce(answer.losses);
+            link.send(new LossMessage.Missing(answer.missing).encode());
+        });
+    }
+
+    private void warnOnce(List<Loss> losses) {
+        if (!losses.isEmpty() && !hasWarned) {
+            hasWarned = true;
+            log.warn(
+                    "This server has lost changes that it had acknowledged to {}, which has evicted them since. system:losses lists the documents",
+                    link.peerKey());
+        }
+    }
+
+    /** The rights are read on the loop, and the store under the write lock. */
+    private final class Answer {
+        private final List<Delivered> documents;
+        private final BitSet readable = new BitSet();
+        private final BitSet writable = new BitSet();
+        private final BitSet missing = new BitSet();
+        private final List<Loss> losses = new ArrayList<>();
+        private final Loss loss;
+
+        Answer(List<Delivered> documents) {
+            this.documents = documents;
+            for (int i = 0; i < documents.size(); i++) {
+                readable.set(i, link.mayRead(documents.get(i).key()));
+                writable.set(i, link.mayWrite(documents.get(i).key()));
+            }
+            String user = link.grant().userId();
+            this.loss = new Loss(
+                            Loss.SERVER_ROLLBACK,
+                            "This server has lost changes that it had acknowledged to the device " + link.peerKey()
+                                    + ", which keeps no copy of them.")
+                    .withUser(user.isEmpty() ? null : user);
+        }
+
+        Change decide(Head head) {
+            for (int i = 0; i < documents.size(); i++) {
+                Delivered document = documents.get(i);
+                if (lacks(head.newest(), document.key(), document.version())) {
+                    missing.set(i, readable.get(i));
+                    if (writable.get(i)) {
+                        losses.add(loss.withDocument(document.key()));
+                    }
+                }
+            }
+            return losses.isEmpty() ? Change.NOTHING : head.addLosses(losses);
+        }
+    }
+
+    /** A document that this store has evicted or purged is not lost. */
+    private static boolean lacks(Published state, DocumentKey key, VersionVector version) {
+        Record record = state.record(key);
+        if (record != null) {
+            return !version.isAtMost(record.vv());
+        }
+        Image image = state.image();
+        int collection = image.collection(key.collection());
+        return image.eviction(collection, key.id()) == null && !new PurgeRecords(image).contains(collection, key.id());
+    }
+}

@@ -1,0 +1,152 @@
+package io.ibid.core.redelivery;
+
+import io.ibid.core.channel.ChannelId;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.channel.SideChannel;
+import io.ibid.core.env.Logs;
+import io.ibid.core.env.PeerKey;
+import io.ibid.core.env.Timers;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.decision.DeliveryStatus;
+import io.ibid.core.store.decision.RedeliveryDecision;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+
+/**
+ * Delivers evicted changes again to a server that may have lost them, and has the others looked for. The check runs when a session with a
+ * server begins, before any of its units, so that an older version from the server meets the newer copy. Loop only.
+ */
+public final class Redelivery implements SideChannel {
+    private static final Logger log = Logs.of(Redelivery.class);
+
+    private static final long RETRY_MS = 2_000;
+
+    private final boolean isServer;
+    private final Timers timers;
+    private final Supplier<Published> published;
+    private final Writer writer;
+    private final DeliveryStatus delivery;
+    private final List<ServerLink> servers = new ArrayList<>();
+
+    public Redelivery(
+            boolean isServer, Timers timers, Supplier<Published> published, Writer writer, DeliveryStatus delivery) {
+        this.isServer = isServer;
+        this.timers = timers;
+        this.published = published;
+        this.writer = writer;
+        this.delivery = delivery;
+    }
+
+    @Override
+    public ChannelId id() {
+        return ChannelId.LOSSES;
+    }
+
+    @Override
+    public Handler open(ChannelLink link) {
+        if (isServer && !link.isUpstream()) {
+            return new DeviceLink(new LossResponder(link, writer));
+        }
+        if (!link.isServer()) {
+            return Handler.IGNORING;
+        }
+        ServerLink server = new ServerLink(link);
+        servers.add(server);
+        server.check(RedeliveryDecision.ALL_COMMITS);
+        return server;
+    }
+
+    /** A server shows, under the same store id, that it may lack this store's commits after this one. */
+    public void onRollback(PeerKey server, long intactUpTo) {
+        servers.stream().filter(each -> each.link.peerKey().equals(server)).forEach(each -> each.check(intactUpTo));
+    }
+
+    /** Copies were dropped, so a server may have to be asked about them. */
+    public void onTrimmed() {
+        servers.forEach(server -> server.inquiry.wake());
+    }
+
+    private final class ServerLink implements Handler {
+        private final ChannelLink link;
+        private final LossInquiry inquiry;
+        private boolean hasFailed;
+
+        ServerLink(ChannelLink link) {
+            this.link = link;
+            this.inquiry = new LossInquiry(link, published, writer);
+        }
+
+        void check(long intactUpTo) {
+            RedeliveryDecision decision =
+                    new RedeliveryDecision(link.peerKey().bytes(), link.storeId(), intactUpTo, delivery);
+            writer.submit(decision, decided -> {
+                if (decided instanceof Decided.Failed(Throwable cause)) {
+                    retry(intactUpTo, cause);
+                    return;
+                }
+                if (decision.suspected() > 0) {
+                    log.warn(
+                            "The server {} is new or has lost commits, so it may lack the changes of {} documents that this peer has evicted."
+                                    + " {} of them are sent again, and system:losses will list those that are lost",
+                            link.peerKey(),
+                            decision.suspected(),
+                            decision.redelivered());
+                }
+                inquiry.wake();
+            });
+        }
+
+        /** A new store id is found again in the next session. So is a rollback, since the server takes a new id when it learns of that. */
+        private void retry(long intactUpTo, Throwable cause) {
+            if (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CLOSED) {
+                return;
+            }
+            if (!hasFailed) {
+                hasFailed = true;
+                log.warn(
+                        "Checking whether the server {} has lost evicted changes failed, and will be retried: {}",
+                        link.peerKey(),
+                        cause.getMessage());
+            }
+            timers.after(RETRY_MS, () -> {
+                if (servers.contains(this)) {
+                    check(intactUpTo);
+                }
+            });
+        }
+
+        @Override
+        public void received(byte[] frame) {
+            if (!(LossMessage.decode(frame) instanceof LossMessage.Missing missing)) {
+                throw new MalformedException("an ASK from a server");
+            }
+            inquiry.on(missing);
+        }
+
+        @Override
+        public void closed() {
+            servers.remove(this);
+            inquiry.close();
+        }
+    }
+
+    private record DeviceLink(LossResponder responder) implements Handler {
+        @Override
+        public void received(byte[] frame) {
+            if (!(LossMessage.decode(frame) instanceof LossMessage.Ask ask)) {
+                throw new MalformedException("a MISSING from a device");
+            }
+            responder.on(ask);
+        }
+
+        @Override
+        public void closed() {}
+    }
+}

@@ -1,0 +1,302 @@
+package io.ibid.core.redelivery;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.env.CoalescingTimer;
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.Decided;
+import io.ibid.core.store.Writer;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.decision.Head;
+import io.ibid.core.store.decision.KeepingPolicy;
+import io.ibid.core.store.image.DeliveredEviction;
+import io.ibid.core.store.image.DeliveredEvictions;
+import io.ibid.core.store.image.DeliveredEvictions.Totals;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.RetainedKeys;
+import io.ibid.core.threshold.StoreThreshold;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Keeps the {@link DeliveredEvictions} within their period and their bounds, and free of what the login may not read. A worker plans each pass
+ * on a snapshot, and the plan is written in pages. Passes run one after another. Loop only.
+ */
+public final class Trimming {
+    private static final Logger log = Logs.of(Trimming.class);
+
+    /** Gives the app time to set both settings, after it has opened the database or changed one. */
+    private static final long FIRST_PASS_MS = 60_000;
+
+    private static final long INTERVAL_MS = 3_600_000;
+    private static final int PAGE_DOCUMENTS = 1_000;
+
+    private final Env env;
+    private final Supplier<Published> published;
+    private final Writer writer;
+    private final Supplier<KeepingPolicy> policy;
+    private final Consumer<AttachmentId> discard;
+    private final Runnable onTrimmed;
+    private final CoalescingTimer nextPass;
+
+    /** The first one is running. */
+    private final ArrayDeque<Pass> passes = new ArrayDeque<>();
+
+    private KeepingPolicy applied;
+    private boolean needsAnotherPass;
+
+    private enum Reason {
+        BOUNDS,
+        /** All copies go, and their contents without a grace period. */
+        FULL_DISK,
+        /** What the login may not read also leaves the files. */
+        LOGIN
+    }
+
+    /** @param discard deletes a content at once, unless a document refers to it */
+    public Trimming(
+            Env env,
+            Supplier<Published> published,
+            Writer writer,
+            Supplier<KeepingPolicy> policy,
+            Consumer<AttachmentId> discard,
+            Runnable onTrimmed) {
+        this.env = env;
+        this.published = published;
+        this.writer = writer;
+        this.policy = policy;
+        this.discard = discard;
+        this.onTrimmed = onTrimmed;
+        this.nextPass = new CoalescingTimer(env.timers(), () -> trim(Reason.BOUNDS));
+        this.applied = policy.get();
+        if (totals().documents() > 0) {
+            nextPass.schedule(FIRST_PASS_MS);
+        }
+    }
+
+    public void onCommit(Commit commit) {
+        if (commit.evicts()) {
+            scheduleFor(new DeliveredEvictions(commit.after().image()).totals());
+        }
+    }
+
+    public void onSettingsChanged() {
+        KeepingPolicy next = policy.get();
+        if (next.periodMs() < applied.periodMs() || next.bytesMax() < applied.bytesMax()) {
+            env.timers().after(FIRST_PASS_MS, () -> trim(Reason.BOUNDS));
+        }
+        applied = next;
+    }
+
+    /** Called repeatedly while the disk has no space beyond its reserve. */
+    public void onDiskFull() {
+        if (totals().bytes() > 0) {
+            trim(Reason.FULL_DISK);
+        }
+    }
+
+    /** Drops and erases the copies that the present login may not read. Calls back with null, or with the failure. */
+    public void dropForbidden(Consumer<@Nullable Throwable> done) {
+        if (totals().documents() == 0) {
+            done.accept(null);
+        } else {
+            enqueue(new Pass(Reason.LOGIN, done));
+        }
+    }
+
+    private Totals totals() {
+        try (Published now = published.get()) {
+            return new DeliveredEvictions(now.image()).totals();
+        }
+    }
+
+    private void scheduleFor(Totals totals) {
+        if (totals.bytes() > policy.get().bytesMax()
+                || StoreThreshold.DELIVERED_EVICTION_DOCUMENTS.isExceededBy(totals.documents())) {
+            trim(Reason.BOUNDS);
+        } else if (totals.documents() > 0) {
+            nextPass.schedule(INTERVAL_MS);
+        }
+    }
+
+    private void trim(Reason reason) {
+        if (!passes.isEmpty()) {
+            needsAnotherPass = true;
+            return;
+        }
+        enqueue(new Pass(reason, failure -> {
+            if (failure != null) {
+                log.debug(
+                        "Dropping copies of delivered, evicted documents failed, and will be retried: {}",
+                        failure.getMessage());
+            }
+        }));
+    }
+
+    private void enqueue(Pass pass) {
+        passes.add(pass);
+        if (passes.size() == 1) {
+            pass.start();
+        }
+    }
+
+    /** @param after null removes the entry */
+    private record Step(DeliveredEviction before, @Nullable DeliveredEviction after) {}
+
+    private final class Pass {
+        private final Reason reason;
+        private final Consumer<@Nullable Throwable> done;
+        private final List<Step> steps = new ArrayList<>();
+        private boolean mustErase;
+
+        Pass(Reason reason, Consumer<@Nullable Throwable> done) {
+            this.reason = reason;
+            this.done = done;
+        }
+
+        void start() {
+            env.offload().run(this::plan, failure -> {
+                if (failure == null) {
+                    writeFrom(0);
+                } else {
+                    end(failure);
+                }
+            });
+        }
+
+        /** Worker. A bound that is exceeded is undercut by a quarter, so that the next eviction does not need another pass. */
+        private void plan() {
+            List<DeliveredEviction> stored = new ArrayList<>();
+            Permissions login;
+            try (Published now = published.get()) {
+                new DeliveredEvictions(now.image()).forEach(stored::add);
+                login = LoginTable.presentPermissions(now.image());
+            }
+            stored.sort(Comparator.comparingLong(DeliveredEviction::evictedAtMs));
+            KeepingPolicy limits = policy.get();
+            long nowMs = env.clock().wallMs();
+            int removed = countToRemove(
+                    stored, nowMs - Math.max(limits.periodMs(), StoreThreshold.DELIVERED_EVICTION_MS.value()));
+            stored.subList(0, removed).forEach(entry -> steps.add(new Step(entry, null)));
+            List<DeliveredEviction> before = stored.subList(removed, stored.size());
+            List<DeliveredEviction> after = new ArrayList<>();
+            for (DeliveredEviction entry : before) {
+                DocumentKey key = entry.key();
+                boolean isOver = reason == Reason.FULL_DISK
+                        || limits.periodMs() == 0
+                        || nowMs - entry.evictedAtMs() >= limits.periodMs();
+                after.add(isOver || !login.mayRead(key.collection(), key.id()) ? entry.withoutCopy() : entry);
+            }
+            if (bytesOf(after) > limits.bytesMax()) {
+                long target = limits.bytesMax() - limits.bytesMax() / 4;
+                shrink(after, target, DeliveredEviction::withoutContents);
+                shrink(after, target, DeliveredEviction::withoutCopy);
+            }
+            for (int i = 0; i < before.size(); i++) {
+                if (!after.get(i).equals(before.get(i))) {
+                    steps.add(new Step(before.get(i), after.get(i)));
+                }
+            }
+            // Also without a copy: a crash may have come between dropping and erasing it.
+            mustErase = reason == Reason.LOGIN
+                    && stored.stream()
+                            .map(DeliveredEviction::key)
+                            .anyMatch(key -> !login.mayRead(key.collection(), key.id()));
+        }
+
+        private void writeFrom(int first) {
+            if (first == steps.size()) {
+                eraseAndEnd();
+                return;
+            }
+            List<Step> page = steps.subList(first, Math.min(steps.size(), first + PAGE_DOCUMENTS));
+            writer.submit(head -> write(head, page), decided -> {
+                if (decided instanceof Decided.Failed(Throwable cause)) {
+                    end(cause);
+                    return;
+                }
+                if (reason == Reason.FULL_DISK) {
+                    page.forEach(step -> step.before.copy().contents().forEach(discard));
+                }
+                writeFrom(first + page.size());
+            });
+        }
+
+        private void eraseAndEnd() {
+            if (mustErase) {
+                env.offload().run(() -> env.durable().erase(List.of(new byte[] {RetainedKeys.TABLE})), this::end);
+            } else {
+                end(null);
+            }
+        }
+
+        private void end(@Nullable Throwable failure) {
+            passes.remove();
+            if (!passes.isEmpty()) {
+                passes.element().start();
+            } else if (failure == null && needsAnotherPass) {
+                needsAnotherPass = false;
+                trim(Reason.BOUNDS);
+            } else if (failure != null || totals().documents() > 0) {
+                nextPass.schedule(INTERVAL_MS);
+            }
+            if (!steps.isEmpty()) {
+                onTrimmed.run();
+            }
+            done.accept(failure);
+        }
+    }
+
+    /** How many of the oldest entries go. */
+    private static int countToRemove(List<DeliveredEviction> oldestFirst, long cutoffMs) {
+        StoreThreshold documents = StoreThreshold.DELIVERED_EVICTION_DOCUMENTS;
+        int count = documents.isExceededBy(oldestFirst.size())
+                ? oldestFirst.size() - (documents.intValue() - documents.intValue() / 4)
+                : 0;
+        while (count < oldestFirst.size()
+                && StoreThreshold.DELIVERED_EVICTION_MS.observe(
+                        oldestFirst.get(count).evictedAtMs() <= cutoffMs)) {
+            count++;
+        }
+        return count;
+    }
+
+    private static long bytesOf(List<DeliveredEviction> entries) {
+        return entries.stream().mapToLong(entry -> entry.copy().bytes()).sum();
+    }
+
+    private static void shrink(
+            List<DeliveredEviction> oldestFirst, long targetBytes, UnaryOperator<DeliveredEviction> smaller) {
+        long bytes = bytesOf(oldestFirst);
+        for (int i = 0; i < oldestFirst.size() && bytes > targetBytes; i++) {
+            DeliveredEviction next = smaller.apply(oldestFirst.get(i));
+            bytes -= oldestFirst.set(i, next).copy().bytes() - next.copy().bytes();
+        }
+    }
+
+    /** Skips the documents that were evicted or sent again since the plan. */
+    private static Change write(Head head, List<Step> page) {
+        DeliveredEvictions evictions = new DeliveredEvictions(head.newest().image());
+        List<SidePut> puts = new ArrayList<>();
+        DeliveredEvictions.Editor editor = evictions.edit(puts::add);
+        for (Step step : page) {
+            if (step.before.equals(evictions.get(step.before.key()))) {
+                editor.replace(step.before.key(), step.before, step.after);
+            }
+        }
+        editor.finish();
+        return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
+    }
+}

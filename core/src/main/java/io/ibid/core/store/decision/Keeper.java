@@ -1,0 +1,110 @@
+package io.ibid.core.store.decision;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.image.ChangeValue;
+import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.RetainedDocuments.Copy;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what one change keeps of the delivered documents that it evicts. It adds at most what the {@link KeepingPolicy} allows in all, and
+ * nothing on a full disk. Confined to the holder of the write lock.
+ */
+final class Keeper {
+    /** About what an entry without a copy takes. */
+    private static final int ENTRY_BYTES = 100;
+
+    /** The free space is asked for in steps of at least this size. */
+    private static final long SPACE_STEP_BYTES = 64 << 10;
+
+    private final Head head;
+    private final Image image;
+    private final DeliveryStatus delivery;
+
+    /** Read on first use. */
+    private @Nullable Permissions permissions;
+
+    private long documents;
+    private long copyBytes;
+    private long freeBytes;
+    private boolean isDiskFull;
+
+    Keeper(Head head, DeliveryStatus delivery) {
+        this.head = head;
+        this.image = head.image();
+        this.delivery = delivery;
+    }
+
+    /** For a stored document without undelivered changes. Null keeps nothing. */
+    Change.@Nullable Keep ofStored(Record record) {
+        DocumentKey key = record.key();
+        if (!delivery.endsAtServer(key.collection()) || !wasDeliveredFromHere(record)) {
+            return null;
+        }
+        return keep(key, Math.min(record.commit(), delivery.settledUpTo(key)), record.sizeBytes());
+    }
+
+    private boolean wasDeliveredFromHere(Record record) {
+        ChangeValue entry = ChangeValue.of(image, record);
+        if (!delivery.answersForAllAuthors()) {
+            return entry.lastOwnCommit(record) > 0;
+        }
+        StoreId origin = entry.origin(image.names());
+        return origin == null || !delivery.endsAt(origin, record.key().collection());
+    }
+
+    /** For the retained copies of a document that a remote peer has confirmed. Null keeps nothing. */
+    Change.@Nullable Keep ofReleased(DocumentKey key, List<Copy> copies) {
+        if (!delivery.endsAtServer(key.collection()) || copies.stream().anyMatch(this::isForbiddenDeletion)) {
+            return null;
+        }
+        // The acknowledgement of a suspended copy comes later than its commit.
+        return keep(
+                key,
+                head.commitId(),
+                copies.stream().mapToLong(copy -> copy.record().sizeBytes()).sum());
+    }
+
+    /** A server confirms such a deletion without storing it, if it has never had the document. No wider login may send it later. */
+    private boolean isForbiddenDeletion(Copy copy) {
+        DocumentKey key = copy.record().key();
+        return copy.record().isTombstone()
+                && LoginTable.users(image).stream()
+                        .anyMatch(user -> user.number() == copy.user()
+                                && !Permissions.parse(user.permissions()).mayWrite(key.collection(), key.id()));
+    }
+
+    private Change.@Nullable Keep keep(DocumentKey key, long commit, long bytes) {
+        KeepingPolicy policy = delivery.keeping();
+        if (permissions == null) {
+            permissions = LoginTable.presentPermissions(image);
+        }
+        boolean hasCopy = policy.periodMs() > 0
+                && copyBytes + bytes <= policy.bytesMax()
+                && permissions.mayRead(key.collection(), key.id());
+        long added = hasCopy ? bytes : 0;
+        if (StoreThreshold.DELIVERED_EVICTION_DOCUMENTS.isReachedBy(documents)
+                || !hasSpace(policy, copyBytes + added + (documents + 1) * ENTRY_BYTES)) {
+            return null;
+        }
+        documents++;
+        copyBytes += added;
+        return new Change.Keep(head.wallMs(), commit, hasCopy);
+    }
+
+    private boolean hasSpace(KeepingPolicy policy, long bytes) {
+        if (bytes > freeBytes && !isDiskFull) {
+            long wanted = Math.max(SPACE_STEP_BYTES, 2 * bytes);
+            isDiskFull = !policy.hasSpace().test(wanted);
+            freeBytes = isDiskFull ? freeBytes : wanted;
+        }
+        return bytes <= freeBytes;
+    }
+}

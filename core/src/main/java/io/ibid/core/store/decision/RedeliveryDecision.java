@@ -1,0 +1,101 @@
+package io.ibid.core.store.decision;
+
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.image.DeliveredEviction;
+import io.ibid.core.store.image.DeliveredEvictions;
+import io.ibid.core.store.image.LoginTable;
+import io.ibid.core.store.image.SidePut;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Record;
+import io.ibid.core.store.record.StoreId;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Turns the copies of the {@link DeliveredEvictions} that a server may have lost into retained copies, which sync delivers again. The others
+ * stay in doubt: those without a copy, and those that the present login may not send. A server with another store than last time may have
+ * lost all. One commit records both, so a crash cannot separate them. One use; read its results after it is decided.
+ */
+public final class RedeliveryDecision implements Decision {
+    /** For a server that shows no sign of a rollback. */
+    public static final long ALL_COMMITS = Long.MAX_VALUE;
+
+    private final byte[] server;
+    private final StoreId store;
+    private final long intactUpTo;
+    private final DeliveryStatus delivery;
+    private final List<Change.DocumentChange> redelivered = new ArrayList<>();
+    private final List<SidePut> puts = new ArrayList<>();
+    private long suspected;
+
+    /** @param intactUpTo the server has this store's commits up to this one, if its store is still the same */
+    public RedeliveryDecision(byte[] server, StoreId store, long intactUpTo, DeliveryStatus delivery) {
+        this.server = server;
+        this.store = store;
+        this.intactUpTo = intactUpTo;
+        this.delivery = delivery;
+    }
+
+    /** How many documents the server was found to have possibly lost. */
+    public long suspected() {
+        return suspected;
+    }
+
+    /** How many copies are delivered again. */
+    public int redelivered() {
+        return redelivered.size();
+    }
+
+    @Override
+    public Change decide(Head head) {
+        DeliveredEvictions evictions = new DeliveredEvictions(head.image());
+        Permissions permissions = LoginTable.presentPermissions(head.image());
+        boolean isNewStore = !store.equals(evictions.storeOf(server));
+        if (isNewStore) {
+            puts.add(DeliveredEvictions.server(server, store));
+        }
+        if (isNewStore || intactUpTo != ALL_COMMITS) {
+            evictions.forEach(entry -> {
+                if ((isNewStore || entry.commit() > intactUpTo) && !isStored(head, entry)) {
+                    suspected++;
+                    boolean isSent = redeliver(entry, permissions);
+                    if (!isSent || !entry.uncopied().isEmpty()) {
+                        puts.add(evictions.doubt(entry.key(), true));
+                    }
+                }
+            });
+        } else {
+            evictions.forEachInDoubt(null, entry -> {
+                redeliver(entry, permissions);
+                return true;
+            });
+        }
+        if (!redelivered.isEmpty()) {
+            return new Change.Local(
+                    head.tick(),
+                    redelivered,
+                    puts,
+                    head.effects(head.image().identity().epoch()));
+        }
+        if (puts.isEmpty()) {
+            return Change.NOTHING;
+        }
+        return suspected > 0 ? head.localState(puts) : head.beside(puts);
+    }
+
+    /** Sync sends a document that has come back like any other. */
+    private static boolean isStored(Head head, DeliveredEviction entry) {
+        Record record = head.record(entry.key());
+        return record != null && entry.version().isAtMost(record.vv());
+    }
+
+    private boolean redeliver(DeliveredEviction entry, Permissions permissions) {
+        DocumentKey key = entry.key();
+        return entry.hasCopy()
+                && delivery.endsAtServer(key.collection())
+                && permissions.mayRead(key.collection(), key.id())
+                && permissions.mayWrite(key.collection(), key.id())
+                && redelivered.add(new Change.Redeliver(key));
+    }
+}

@@ -1,0 +1,76 @@
+package io.ibid.core.store.image;
+
+import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.record.AttachmentId;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * What a store remembers of a document that it has changed, delivered to a server, and evicted. It first has a copy with its attachments, then
+ * perhaps only the copy, and in the end only the version. Immutable.
+ *
+ * @param evictedAtMs the wall time of the last eviction
+ * @param commit a server whose resume token has reached this commit has the changes
+ * @param uncopied the delivered version that the copy does not cover, which can be reported as lost but not sent again; empty for none
+ * @param copy {@link Copy#NONE} for none
+ */
+public record DeliveredEviction(DocumentKey key, long evictedAtMs, long commit, VersionVector uncopied, Copy copy) {
+
+    /** @param contents the attachments that are kept with the copy */
+    public record Copy(VersionVector version, long documentBytes, List<AttachmentId> contents, long contentBytes) {
+        public static final Copy NONE = new Copy(VersionVector.EMPTY, 0, List.of(), 0);
+
+        public long bytes() {
+            return documentBytes + contentBytes;
+        }
+    }
+
+    public boolean hasCopy() {
+        return !copy.version.isEmpty();
+    }
+
+    /** All delivered events. */
+    public VersionVector version() {
+        return uncopied.join(copy.version);
+    }
+
+    public DeliveredEviction with(Copy other) {
+        return new DeliveredEviction(key, evictedAtMs, commit, uncopied, other);
+    }
+
+    public DeliveredEviction withoutContents() {
+        return with(new Copy(copy.version, copy.documentBytes, List.of(), 0));
+    }
+
+    /** Still remembers the copy's version. */
+    public DeliveredEviction withoutCopy() {
+        return new DeliveredEviction(key, evictedAtMs, commit, version(), Copy.NONE);
+    }
+
+    byte[] encode() {
+        ByteWriter out = new ByteWriter(64).zigzag(evictedAtMs).varint(commit);
+        uncopied.write(out);
+        copy.version.write(out);
+        out.varint(copy.documentBytes).varint(copy.contentBytes).varint(copy.contents.size());
+        copy.contents.forEach(id -> out.bytes(id.bytes()));
+        return out.toByteArray();
+    }
+
+    static DeliveredEviction read(DocumentKey key, ByteReader in) {
+        long evictedAtMs = in.zigzag();
+        long commit = in.varint();
+        VersionVector uncopied = VersionVector.read(in);
+        VersionVector copied = VersionVector.read(in);
+        long documentBytes = in.varint();
+        long contentBytes = in.varint();
+        List<AttachmentId> contents = new ArrayList<>();
+        for (int left = in.count(AttachmentId.LENGTH); left > 0; left--) {
+            contents.add(AttachmentId.of(in.bytes(AttachmentId.LENGTH)));
+        }
+        return new DeliveredEviction(
+                key, evictedAtMs, commit, uncopied, new Copy(copied, documentBytes, contents, contentBytes));
+    }
+}

@@ -1,0 +1,448 @@
+package io.ibid.simulation;
+
+import static io.ibid.simulation.AttachmentLab.PHOTOS;
+import static io.ibid.simulation.AttachmentLab.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.attachment.Content;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.database.Database;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.check.Check;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.DeliveredEvictions;
+import io.ibid.core.store.image.DeliveredEvictions.Totals;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import io.ibid.simulation.ContentDeliveryTest.Fixture;
+import io.ibid.simulation.machine.PowerCutStorage;
+import io.ibid.simulation.machine.Release;
+import io.ibid.simulation.machine.SimulatedBlobs;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A server loses changes that it has acknowledged, and that their device has evicted since. */
+@Tag("slow")
+class RestoredServerTest {
+    private static final String OPEN = "SELECT * FROM `orders` WHERE `orders`.`done` = 0";
+    private static final long MINUTE_MS = 60_000;
+    private static final long HOUR_MS = 60 * MINUTE_MS;
+
+    private final Shop shop = new Shop();
+
+    @BeforeAll
+    static void be_quiet() {
+        SessionFixture.be_quiet();
+    }
+
+    /** A till that subscribes to open orders, has order 1, and is connected to a server that was just backed up. */
+    static final class Shop {
+        final Fixture fixture = new Fixture();
+        final Lab lab = fixture.lab;
+        final SimulatedPeer server = fixture.server;
+        final SimulatedPeer till = fixture.device(Permissions.ALL);
+        private PowerCutStorage backup;
+        private SimulatedBlobs files;
+
+        Shop() {
+            lab.subscribe(till, OPEN);
+            lab.write(server, t -> Lab.insert(t, "orders", "1", "done", 0));
+            connect();
+            backUp();
+        }
+
+        void connect() {
+            fixture.connect(till, server);
+            lab.run(3_000);
+        }
+
+        void disconnect() {
+            fixture.disconnect(till, server);
+            lab.run(100);
+        }
+
+        void backUp() {
+            backup = server.disk().copy(1);
+            files = server.blobs().copy();
+        }
+
+        void finish(String... orders) {
+            for (String order : orders) {
+                lab.write(till, t -> Lab.insert(t, "orders", order, "done", 1));
+            }
+            lab.run(500);
+        }
+
+        void evict(String... orders) {
+            lab.write(till, t -> List.of(orders).forEach(order -> Lab.evict(t, "orders", order)));
+            lab.run(500);
+        }
+
+        void finishAndEvict(String... orders) {
+            finish(orders);
+            evict(orders);
+        }
+
+        Content photograph(String id, int length) {
+            Content photo = fixture.photos.share(till, id, bytes(length));
+            fixture.awaitDelivery(till, photo);
+            fixture.evict(till, id);
+            lab.run(500);
+            return photo;
+        }
+
+        /** Leaves the till disconnected. */
+        void restore(boolean isNoticed) {
+            disconnect();
+            server.die(false);
+            if (isNoticed) {
+                server.restore(backup.copy(2), files.copy());
+            } else {
+                server.restore(backup.copy(2), false);
+            }
+            fixture.startServer(server, true);
+        }
+
+        void restoreAndConnect() {
+            restore(true);
+            connect();
+        }
+
+        void logIn(String user, String permissions) {
+            fixture.logIn(till, user, Permissions.parse(permissions));
+            lab.run(5_000);
+        }
+
+        String done(String order) {
+            return Lab.field(server, "orders", order, "done");
+        }
+
+        Totals kept() {
+            try (Published now = database(till).published()) {
+                return new DeliveredEvictions(now.image()).totals();
+            }
+        }
+
+        boolean stores(Content content) {
+            try (Snapshot snapshot = till.disk().snapshot()) {
+                return BlobTable.isWhole(snapshot, content.id());
+            }
+        }
+    }
+
+    private static Database database(SimulatedPeer peer) {
+        return Lab.process(peer).database();
+    }
+
+    /** The ids in {@code system:losses}; "unknown" for a row without one. */
+    static List<String> losses(SimulatedPeer peer) {
+        return database(peer).losses().rows().stream()
+                .filter(row -> row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK)))
+                .map(row -> row.get("document_id") instanceof Value.Text(String id) ? id : "unknown")
+                .sorted()
+                .toList();
+    }
+
+    private void assertListed(String... orders) {
+        assertThat(losses(shop.till)).containsExactly(orders);
+        assertThat(losses(shop.server)).containsExactly(orders);
+    }
+
+    private void set(String parameter, long value) {
+        SessionFixture.set(shop.till, parameter, Value.of(value));
+    }
+
+    @AfterEach
+    void the_store_is_sound_and_retains_nothing() {
+        try (Published now = database(shop.till).published()) {
+            assertThat(Check.run(now.image().snapshot())).isEmpty();
+            assertThat(now.retained().count()).isZero();
+        }
+    }
+
+    // ---- delivering again
+
+    /** An idle time lets the till's token pass the backup. Without it, only the server's own token shows a silent rollback. */
+    @ParameterizedTest
+    @CsvSource({
+        "true, 0, CURRENT",
+        "false, 0, CURRENT",
+        "false, 40000, CURRENT",
+        "true, 0, V0_3_0",
+        "false, 40000, V0_2_0"
+    })
+    void finished_orders_are_delivered_again_and_never_return_as_open(boolean isNoticed, long idleMs, Release release) {
+        shop.finishAndEvict("1", "2");
+        shop.lab.run(idleMs);
+        shop.server.release = release;
+        shop.restore(isNoticed);
+        assertThat(shop.done("1")).isEqualTo("0");
+        shop.lab.commits.clear();
+        shop.connect();
+        shop.lab.run(10_000);
+
+        assertThat(List.of(shop.done("1"), shop.done("2"))).containsOnly("1");
+        assertThat(shop.lab.commits).noneMatch(commit -> commit.startsWith(shop.till.address() + " unit"));
+        assertListed();
+    }
+
+    @Test
+    void a_retained_copy_is_kept_after_its_delivery_and_survives_a_power_cut_and_two_restores() {
+        shop.disconnect();
+        shop.finishAndEvict("2");
+        shop.connect();
+        shop.till.die(true);
+        shop.fixture.start(shop.till);
+        for (int round = 0; round < 2; round++) {
+            shop.restoreAndConnect();
+            assertThat(shop.done("2")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void a_power_cut_at_any_moment_of_the_redelivery_loses_nothing() {
+        shop.finishAndEvict("2");
+        for (int ms = 0; ms < 30; ms++) {
+            shop.restore(true);
+            shop.fixture.connect(shop.till, shop.server);
+            shop.lab.run(ms);
+            shop.till.die(true);
+            shop.fixture.start(shop.till);
+            shop.connect();
+            assertThat(shop.done("2")).as("cut after %d ms", ms).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void a_document_that_was_evicted_twice_arrives_with_both_changes() {
+        shop.lab.write(shop.till, t -> Lab.insert(t, "orders", "2", "table", 7));
+        shop.lab.run(500);
+        shop.evict("2");
+        shop.finishAndEvict("2");
+        shop.restoreAndConnect();
+        assertThat(shop.done("2")).isEqualTo("1");
+        assertThat(Lab.field(shop.server, "orders", "2", "table")).isEqualTo("7");
+    }
+
+    @Test
+    void a_server_that_has_lost_nothing_gets_nothing_again() {
+        shop.finishAndEvict("1", "2");
+        shop.server.die(true);
+        shop.fixture.startServer(shop.server, true);
+        long head = Lab.head(shop.till);
+        shop.lab.run(MINUTE_MS);
+        assertThat(Lab.head(shop.till)).isEqualTo(head);
+    }
+
+    @Test
+    void a_document_that_the_till_has_only_received_is_not_kept() {
+        shop.evict("1");
+        assertThat(shop.kept()).isEqualTo(Totals.NONE);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 300_000})
+    void a_photo_is_kept_for_the_period_and_arrives_again(int length) {
+        Content photo = shop.photograph("p", length);
+        shop.disconnect();
+        shop.lab.run(47 * HOUR_MS);
+        shop.restoreAndConnect();
+        assertThat(AttachmentLab.read(shop.server, photo.id())).isEqualTo(bytes(length));
+
+        shop.disconnect();
+        shop.lab.run(50 * HOUR_MS);
+        assertThat(shop.stores(photo)).isFalse();
+        assertThat(shop.kept()).isEqualTo(new Totals(1, 0));
+    }
+
+    // ---- without a copy
+
+    @Test
+    void after_the_period_both_list_exactly_what_is_missing_and_only_once() {
+        shop.finishAndEvict("in the backup");
+        shop.backUp();
+        shop.finishAndEvict("1", "2");
+        shop.disconnect();
+        shop.lab.run(50 * HOUR_MS);
+        shop.restoreAndConnect();
+        assertListed("1", "2");
+
+        shop.lab.write(
+                shop.till,
+                t -> database(shop.till)
+                        .losses()
+                        .rows()
+                        .forEach(row -> t.dismissLoss(((Value.Text) row.get("_id")).value())));
+        shop.disconnect();
+        shop.connect();
+        assertThat(losses(shop.till)).isEmpty();
+    }
+
+    @Test
+    void a_long_list_is_finished_over_links_that_keep_breaking() {
+        set("evict_keep_delivered_hours", 0);
+        String[] orders =
+                IntStream.range(1_000, 1_700).mapToObj(String::valueOf).toArray(String[]::new);
+        shop.finishAndEvict(orders);
+        shop.restore(true);
+        shop.lab.network.addTap((from, to, frame) -> {
+            if (frame[0] == 6 && frame.length > 3_000) {
+                shop.lab.time.after(1, () -> shop.fixture.breakLinks(shop.till));
+            }
+        });
+        shop.connect();
+        shop.lab.run(5 * MINUTE_MS);
+        assertListed(orders);
+    }
+
+    @Test
+    void a_server_of_an_earlier_release_cannot_name_the_documents() {
+        set("evict_keep_delivered_hours", 0);
+        shop.finishAndEvict("2");
+        shop.server.release = Release.V0_3_0;
+        shop.restoreAndConnect();
+        assertThat(losses(shop.till)).containsExactly("unknown");
+    }
+
+    // ---- bounds
+
+    @Test
+    void old_photos_go_before_any_document() {
+        set("evict_keep_delivered_bytes", 100_000);
+        shop.finishAndEvict("2");
+        Content older = shop.photograph("older", 60_000);
+        assertThat(shop.kept().bytes()).isGreaterThan(60_000);
+        Content newer = shop.photograph("newer", 60_001);
+        assertThat(shop.kept().bytes()).isBetween(60_001L, 100_000L);
+        shop.disconnect();
+        shop.lab.run(25 * MINUTE_MS);
+        assertThat(shop.stores(older)).isFalse();
+
+        shop.restoreAndConnect();
+        assertThat(shop.done("2")).isEqualTo("1");
+        assertThat(Lab.knows(shop.server, PHOTOS, "older")).isTrue();
+        assertThat(AttachmentLab.read(shop.server, newer.id())).isEqualTo(bytes(60_001));
+    }
+
+    @Test
+    void old_documents_go_beyond_the_bound_and_are_listed() {
+        shop.finishAndEvict("2");
+        set("evict_keep_delivered_bytes", 2 * shop.kept().bytes());
+        shop.finishAndEvict("3");
+        assertThat(shop.kept().bytes())
+                .isEqualTo(database(shop.till).sync().deliveries().keeping().bytesMax());
+        shop.finishAndEvict("4");
+        shop.restoreAndConnect();
+        assertThat(shop.done("4")).isEqualTo("1");
+        assertListed("2", "3");
+    }
+
+    @Test
+    void a_shorter_period_applies_to_what_is_kept() {
+        shop.finishAndEvict("2");
+        set("evict_keep_delivered_hours", 0);
+        shop.lab.run(2 * MINUTE_MS);
+        assertThat(shop.kept()).isEqualTo(new Totals(1, 0));
+    }
+
+    @Test
+    void a_full_disk_takes_the_copies_and_gets_no_new_ones() {
+        Content photo = shop.photograph("p", 300_000);
+        shop.finish("2");
+        database(shop.till).writer().reserve().watch(bytes -> !shop.stores(photo));
+        shop.evict("2");
+        assertThat(shop.kept().documents()).isEqualTo(1);
+
+        shop.lab.begin(shop.till, t -> Lab.insert(t, "orders", "3", "done", 0));
+        shop.lab.run(100);
+        assertThat(database(shop.till).writer().isReadOnly()).isTrue();
+        shop.lab.run(5_000);
+        assertThat(shop.kept()).isEqualTo(new Totals(1, 0));
+        assertThat(database(shop.till).writer().isReadOnly()).isFalse();
+    }
+
+    @Test
+    void a_content_that_the_app_gives_up_is_not_kept() {
+        shop.disconnect();
+        Content photo = shop.fixture.photos.share(shop.till, bytes(300_000));
+        shop.fixture.evict(shop.till, "p");
+        shop.server.blobs().fill(true);
+        shop.connect();
+        assertThat(shop.kept().bytes()).isGreaterThan(300_000);
+
+        shop.lab.write(
+                shop.till,
+                t -> t.giveUpContent(
+                        PHOTOS, DocumentId.of(Value.of("p")), null, photo.id().toString()));
+        assertThat(shop.kept().bytes()).isLessThan(1_000);
+    }
+
+    // ---- logins
+
+    @Test
+    void a_login_that_may_not_read_them_deletes_the_copies_and_their_photos_at_once() {
+        Content photo = shop.photograph("p", 300_000);
+        shop.finishAndEvict("2");
+        shop.logIn(
+                "b",
+                "{\"read\": {\"queriesByCollection\": {\"orders\": [\"true\"]}}, \"write\": {\"everything\": true}}");
+        assertThat(shop.stores(photo)).isFalse();
+
+        shop.restoreAndConnect();
+        assertThat(shop.done("2")).isEqualTo("1");
+        assertThat(losses(shop.server)).containsExactly("p");
+    }
+
+    @Test
+    void a_copy_waits_for_a_login_that_may_write_it() {
+        shop.finishAndEvict("2");
+        shop.logIn("b", "{\"read\": {\"everything\": true}}");
+        shop.restoreAndConnect();
+        assertThat(shop.done("2")).isEqualTo("nothing");
+        assertThat(database(shop.till).sync().status().isDelivered(Lab.head(shop.till)))
+                .isTrue();
+
+        shop.logIn("a", "{\"read\": {\"everything\": true}, \"write\": {\"everything\": true}}");
+        assertThat(shop.done("2")).isEqualTo("1");
+        assertListed();
+    }
+
+    @Test
+    void a_copy_that_no_login_may_write_is_listed_when_its_period_ends() {
+        shop.finishAndEvict("2");
+        shop.logIn("b", "{\"read\": {\"everything\": true}}");
+        shop.restoreAndConnect();
+        set("evict_keep_delivered_hours", 0);
+        shop.lab.run(2 * MINUTE_MS);
+        assertThat(losses(shop.till)).containsExactly("2");
+        assertThat(losses(shop.server)).isEmpty();
+    }
+
+    @Test
+    void a_login_that_may_only_write_keeps_no_copy_and_learns_only_of_its_own_changes() {
+        shop.lab.write(shop.server, t -> Lab.insert(t, "orders", "shared", "done", 0));
+        shop.lab.run(500);
+        shop.finish("shared");
+        shop.backUp();
+        shop.lab.write(shop.server, t -> Lab.set(t, "orders", "shared", "note", "of the server"));
+        shop.lab.write(shop.server, t -> Lab.set(t, "orders", "shared", "done", 0));
+        shop.lab.run(500);
+        shop.logIn("a", "{\"write\": {\"everything\": true}}");
+        shop.finishAndEvict("2");
+        assertThat(shop.kept()).isEqualTo(new Totals(2, 0));
+
+        shop.restoreAndConnect();
+        assertThat(losses(shop.server)).containsExactly("2", "shared");
+        assertThat(losses(shop.till)).doesNotContain("shared");
+    }
+}
