@@ -29,7 +29,7 @@ import java.util.concurrent.ExecutionException;
 
 /** The child process: a peer with a large attachment, and on demand another one that fetches it, or the same by hand. */
 final class AttachmentWork {
-    private static final int BLOCK_BYTES = 64 << 10;
+    static final int BLOCK_BYTES = 64 << 10;
     private static final String DATABASE = "photos";
     private static final String ALL = "SELECT * FROM photos";
 
@@ -64,7 +64,7 @@ final class AttachmentWork {
     }
 
     /** Bytes that do not repeat from block to block. */
-    private static void write(Path file, long length) throws IOException {
+    static void write(Path file, long length) throws IOException {
         byte[] block = new byte[BLOCK_BYTES];
         new Random(1).nextBytes(block);
         try (OutputStream out = Files.newOutputStream(file)) {
@@ -103,7 +103,7 @@ final class AttachmentWork {
         }
     }
 
-    private static double rate(long startedNs, long bytes) {
+    static double rate(long startedNs, long bytes) {
         return bytes * 1e3 / (System.nanoTime() - startedNs);
     }
 

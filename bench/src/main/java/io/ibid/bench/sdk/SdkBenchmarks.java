@@ -12,6 +12,7 @@ public final class SdkBenchmarks {
         return List.of(
                 new ExecuteBenchmark("sdk/execute-overhead"),
                 new AttachmentBenchmark("sdk/attachment-1gib", 1L << 30),
+                new AttachmentReadBenchmark("sdk/attachment-read", 256L << 20),
                 new OpenBenchmark("sdk/open-200k"),
                 new FirstQueryBenchmark("sdk/first-query"));
     }
