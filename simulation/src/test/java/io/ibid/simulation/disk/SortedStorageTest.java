@@ -238,12 +238,16 @@ class SortedStorageTest {
     @Test
     void the_oldest_snapshots_expire_when_their_files_outgrow_the_store() {
         List<OldReader> readers = new ArrayList<>();
+        long largest = 0;
         for (int round = 0; round < 100; round++) {
             writeAndOpen(round, 1, readers);
             if (round > 0) {
                 readers.getLast().snapshot.allowExpiry();
             }
-            assertThat(folder.usedBytes()).isLessThan(3 * memory.shareBytes());
+            largest = Math.max(largest, storage.sizeBytes());
+            assertThat(folder.usedBytes())
+                    .as("the store, what old snapshots may keep, and the journal")
+                    .isLessThan(largest + (largest * 5 / 4 + memory.shareBytes()) + 500_000);
         }
         assertReadsItsState(readers.getFirst());
         assertExpired(readers.get(1), "disk space");
