@@ -98,7 +98,8 @@ class LongLivedDocumentTest extends SessionFixture {
         lab.start(reader, List.of(server), CARS);
         lab.run(1_000);
 
-        assertThat(vector(reader).size()).isLessThanOrEqualTo(CROWDED + tills.size());
+        int restartsBeforeWrites = 2;
+        assertThat(vector(reader).size()).isLessThanOrEqualTo(CROWDED + tills.size() + restartsBeforeWrites);
         tills.forEach(till ->
                 assertThat(Lab.field(reader, "cars", "till", till.address())).isEqualTo("59"));
     }

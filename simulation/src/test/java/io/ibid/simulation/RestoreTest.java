@@ -121,19 +121,6 @@ class RestoreTest {
     }
 
     @Test
-    void without_that_rule_what_others_have_seen_is_lost() {
-        try (Tuning.Scope broken = Ablation.NOCOPY.install()) {
-            begin();
-            restore(true);
-            lab.write(one, t -> Lab.set(t, "cars", "both", "written", "after"));
-            lab.run(10_000);
-            assertThat(List.of(one, other))
-                    .anyMatch(peer -> !Lab.field(peer, "cars", "both", "seen").equals("by others")
-                            || !Lab.field(peer, "cars", "both", "written").equals("after"));
-        }
-    }
-
-    @Test
     void a_restore_that_nobody_noticed_is_proved_by_the_first_remote_peer_that_has_seen_more() {
         begin();
         StoreId before = storeId(one);

@@ -106,7 +106,7 @@ class RestoredServerTest {
             disconnect();
             server.die(false);
             if (isNoticed) {
-                server.restore(backup.copy(2), files.copy());
+                server.restore(backup.copy(2), files.copy(), true);
             } else {
                 server.restore(backup.copy(2), false);
             }

@@ -545,6 +545,14 @@ class StoreThresholdTest {
     }
 
     @Test
+    void openings_and_suspensions_add_actors_up_to_a_share() {
+        try (Tuning.Scope scope = install(Tuning.production())) {
+            new RollbackTest().restarts_add_no_more_than_a_share_of_actors_to_a_document();
+            new RollbackTest().a_server_that_was_suspended_takes_a_new_actor();
+        }
+    }
+
+    @Test
     void misdated_changes_are_redated_in_steps_after_any_number_of_epochs() {
         for (int epochs : new int[] {0, 3}) {
             try (Tuning.Scope scope = install(Tuning.production()

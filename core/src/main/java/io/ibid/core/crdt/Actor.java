@@ -10,9 +10,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who made an event: 16 bytes, compared as an unsigned number. A store writes a document under one actor at a time, and takes
- * a new one when it has discarded events of that actor ({@link Authorship}). Bit 127 (the first bit of the first byte) is set for the
- * actors of INITIAL documents and clear for everybody else. Immutable.
+ * Who made an event: 16 bytes, compared as an unsigned number. Each opening of a store has actors of its own ({@link Author}). Bit 127
+ * (the first bit of the first byte) is set for the actors of INITIAL documents and clear for all others. Immutable.
  */
 public final class Actor implements Comparable<Actor> {
 
@@ -41,14 +40,10 @@ public final class Actor implements Comparable<Actor> {
         return new Actor(buffer.getLong(), buffer.getLong());
     }
 
-    /** The actor of a device's store in one epoch: different whenever one of the three is. */
-    public static Actor derive(byte[] devicePublicKey, byte[] storeId, long epoch) {
-        MessageDigest digest = Sha256.digest();
-        digest.update(devicePublicKey);
-        digest.update(storeId);
-        digest.update(ByteBuffer.allocate(Long.BYTES).putLong(epoch).array());
-        Actor hash = of(Arrays.copyOf(digest.digest(), LENGTH));
-        return new Actor(hash.high & Long.MAX_VALUE, hash.low);
+    /** The actor of a hash's first 16 bytes, which is never that of an INITIAL document. */
+    static Actor ofHash(byte[] hash) {
+        Actor actor = of(Arrays.copyOf(hash, LENGTH));
+        return new Actor(actor.high & Long.MAX_VALUE, actor.low);
     }
 
     /**
@@ -70,12 +65,6 @@ public final class Actor implements Comparable<Actor> {
         digest.update(canonicalContent);
         Actor hash = of(Arrays.copyOf(digest.digest(), LENGTH));
         return new Actor(hash.high | Long.MIN_VALUE, hash.low);
-    }
-
-    /** The actor that takes over a document of which this one has discarded events. */
-    public Actor successor() {
-        Actor hash = of(Arrays.copyOf(Sha256.digest().digest(bytes()), LENGTH));
-        return new Actor(hash.high & Long.MAX_VALUE, hash.low);
     }
 
     public long high() {

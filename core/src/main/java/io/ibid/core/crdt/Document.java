@@ -178,7 +178,7 @@ public final class Document {
     /**
      * Begins a local event. One edit per document and transaction: its later statements write with the same one.
      *
-     * @param dot a time greater than all of {@link #vv()} ({@link HybridClock}), and an actor that {@link Authorship} allows
+     * @param dot a time greater than all of {@link #vv()} ({@link HybridClock}), and an actor that {@link Author} allows
      */
     public Edit edit(Dot dot) {
         return edit(dot, vv);

@@ -19,7 +19,7 @@ import io.ibid.core.threshold.StoreThreshold;
  *
  * <p><b>Correction.</b> When the wall clock is set back by more than {@link StoreThreshold#CLOCK_MISDATED_AHEAD_MS}, this clock and its
  * lease follow it, or one wrong date would misdate all later writes. No dot is issued twice for all that: an event is later than
- * everything in its document's vector, and {@link Authorship} covers documents that were discarded.
+ * everything in its document's vector, and {@link Author} covers documents that were discarded.
  *
  * <p>The wall clock is passed in (milliseconds since 1970); it may stand still or run backwards. Confined to the holder of the write lock.
  */

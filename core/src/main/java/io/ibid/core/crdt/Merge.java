@@ -23,10 +23,11 @@ final class Merge {
     }
 
     static MergeOutcome merge(Document document, Delta delta, long commit) {
-        boolean knewMore = !document.vv.isAtMost(delta.vv());
         if (delta.vv().isAtMost(document.vv)) {
-            return new MergeOutcome(false, knewMore, 0);
+            return new MergeOutcome(false, !document.vv.isAtMost(delta.vv()), 0, false);
         }
+        boolean isForked = Fork.separate(document, delta);
+        boolean knewMore = !document.vv.isAtMost(delta.vv());
         Merge merge = new Merge(document, delta);
         document.slots = merge.joinSlots();
         document.vv = document.vv.join(delta.vv());
@@ -38,7 +39,7 @@ final class Merge {
         document.epochs = joinEpochs(document.epochs, delta.epochs());
         document.stamp(commit);
         merge.joinHint(knewMore);
-        return new MergeOutcome(true, knewMore, merge.equivocations);
+        return new MergeOutcome(true, knewMore, merge.equivocations, isForked);
     }
 
     private Slots joinSlots() {

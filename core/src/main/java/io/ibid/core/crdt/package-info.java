@@ -6,7 +6,7 @@
  * {@link io.ibid.core.crdt.Delta}, what readers see is a {@link io.ibid.core.crdt.Reading}. Invariants: replicas with equal version
  * vectors have equal live cells; merging is idempotent, commutative and associative, and never fails on a delta that
  * {@link io.ibid.core.crdt.Delta#requireValid} has passed; an actor never issues a dot twice and never writes a document of which
- * it has forgotten events ({@link io.ibid.core.crdt.Authorship}).
+ * it has forgotten events ({@link io.ibid.core.crdt.Author}).
  *
  * <p>Used by store, sync and whoever builds on them; imports {@code value}, {@code error} and {@code threshold} only.
  */

@@ -76,6 +76,10 @@ public final class Database {
                 env.randomness(),
                 TimeUnit.HOURS.toMillis(parameters.current().get(Catalogue.CLOCK_AHEAD_HOURS_MAX)));
         store.limitMemory(memory.of(MemoryUse.WRITES), config.sync().unitBytesMax(), env.scratch());
+        if (config.sync().isServer()) {
+            // A phone is suspended many times a day, and would add an actor to its documents each time.
+            store.head().watchForSuspension();
+        }
         this.statements = new StatementCache(
                 () -> parameters.current().get(Catalogue.DQL_STATEMENT_CACHE_SIZE),
                 memory.of(MemoryUse.STATEMENT_CACHE));

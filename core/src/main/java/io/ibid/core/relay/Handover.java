@@ -2,6 +2,7 @@ package io.ibid.core.relay;
 
 import io.ibid.core.auth.Rules;
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
@@ -9,9 +10,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
-import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.SignedVersion;
-import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -20,6 +19,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.Sha256;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,18 +125,16 @@ public record Handover(
         if (onServer.equals(record.vv())) {
             return false;
         }
-        Actor author = author(snapshot.image(), record.key());
+        Author author = author(snapshot.image(), record.key());
+        VersionVector vv = record.vv();
         return !ChangeValue.of(snapshot.image(), record).isReceived()
-                || record.vv().get(author) != onServer.get(author);
+                || IntStream.range(0, vv.size())
+                        .anyMatch(i -> author.owns(vv.actor(i)) && vv.hlc(i) != onServer.get(vv.actor(i)));
     }
 
-    private static Actor author(Image image, DocumentKey key) {
-        Stub.Lineage lineage = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
-                .lineage();
-        Metadata.Identity store = image.identity();
-        return lineage == null
-                ? Actor.derive(store.deviceKey(), store.storeId().bytes(), store.epoch())
-                : lineage.actor();
+    private static Author author(Image image, DocumentKey key) {
+        return Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
+                .lastAuthor(image.identity().author());
     }
 
     // ---- finding what was withheld or is unsigned

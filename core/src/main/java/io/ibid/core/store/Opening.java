@@ -19,15 +19,14 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
-import io.ibid.core.threshold.Ablation;
 import io.ibid.core.value.ByteWriter;
 import org.slf4j.Logger;
 
 /**
  * What opening a storage has found or made.
  *
- * <p>A store that is a copy of another, or an old state of itself, continues under a new store id and so under a new actor: what it writes
- * under the old one would be taken for what others have seen of it already. Its remote peers offer it everything anew.
+ * <p>A store that is a copy of another, or an old state of itself, continues under a new store id, because its commit numbers would be
+ * taken for those that others have seen already. Its remote peers offer it everything anew.
  *
  * @param isSettled whether the store has a new mark of its place; else it needs one before it is written
  */
@@ -71,7 +70,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
     private static Opening read(Storage storage, boolean isSettled) {
         Snapshot snapshot = storage.snapshot();
         try {
-            Names names = Names.load(snapshot);
+            Names names = Names.open(snapshot, storage);
             Image image = new Image(
                     snapshot,
                     names,
@@ -120,7 +119,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
             }
             String place = Metadata.place(snapshot);
             boolean fits = place != null && identity.residence().isAt(place);
-            boolean hasMoved = place != null && !fits && !Ablation.NOCOPY.isOn();
+            boolean hasMoved = place != null && !fits;
             if (hasMoved) {
                 LOG.warn(
                         "The store of database {} was restored or copied. It continues under a new store id, and remote peers will"

@@ -264,7 +264,7 @@ public final class Store implements AutoCloseable {
         Change change = isDatedAnew ? decided.at(HybridClock.at(wall.wallMs())) : decided;
         try (output) {
             Applied applied = Apply.apply(
-                    before, commitId, change, head.actor(before.identity().epoch()), output);
+                    before, commitId, change, head.author(before.identity().epoch()), head.opening(), output);
             output.commit(applied.batch());
             return applied;
         } catch (RuntimeException | Error e) {

@@ -15,6 +15,8 @@ public enum Ablation {
     NOREAP,
     /** Keeps the actor after EVICT. */
     AMNESIA,
+    /** All openings of a store write under one actor. */
+    ONEACTOR,
     /** A first INCREMENT opens a fresh epoch instead of the zero epoch. */
     NOZERO,
     /** Removals do not remember the counter epoch they saw. */
@@ -103,8 +105,6 @@ public enum Ablation {
     APPLYCLOCK,
     /** First contacts compare how many documents there are, not which. */
     RECONCOUNT,
-    /** A restored or copied folder keeps its store id. */
-    NOCOPY,
     /** The commit chain is not compared when a remote peer resumes. */
     NOCHAIN,
     /** A leader ignores the CLAIM that deposes it. */

@@ -20,8 +20,17 @@ public enum StoreThreshold implements Threshold {
     KEPT_FIELD_REMOVAL_MS(Range.tunable(24 * 3_600_000L, 10, 5_000)),
     /** With more stubs of evicted documents, the store starts a new actor epoch, which drops them. */
     EVICTION_STUBS(Range.tunable(10_000, 1, 20)),
-    /** From this many actors on, the store avoids becoming another actor of a document. */
+    /** From this many actors on, the store avoids becoming another author of a document. */
     CROWDED_DOCUMENT_ACTORS(Range.limit(32)),
+    /**
+     * An opening adds no actor to a document once the author's actors there, multiplied by all of its actors, reach this. So a sole writer
+     * adds 128 actors and each of ten adds 41, and a version vector grows only with the square root of its writers.
+     */
+    OWN_ACTORS_TIMES_ALL(Range.limit(128 * 128)),
+    /** A server whose wall clock gains more than this on its monotonic clock may have resumed from a snapshot, and takes new actors. */
+    SUSPENSION_MS(Range.limit(2_000)),
+    /** With more actors in memory, each write moves half as many into the archive on disk. */
+    RESIDENT_ACTORS(Range.tunable(4_096, 2, 8)),
     /** The largest evicted document of which a stub keeps a copy. */
     STUB_COPY_BYTES(Range.limit(1 << 20)),
     /** How long after the store's last write of a document its stub keeps a copy. */

@@ -62,7 +62,7 @@ class CommitChainTest {
             int[] tails = new int[commits.length];
             long previous = 0;
             for (int i = 0; i < commits.length; i++) {
-                byte[] next = CommitChain.next(link, commits[i], 77);
+                byte[] next = CommitChain.next(link, commits[i], 77, 0);
                 var batch = new io.ibid.core.storage.Batch();
                 try (var snapshot = storage.snapshot()) {
                     CommitChain.append(batch, snapshot, previous, link, commits[i], next);

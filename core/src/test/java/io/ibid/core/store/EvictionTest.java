@@ -71,7 +71,7 @@ class EvictionTest {
         try (TestStore store = new TestStore(1)) {
             store.upsert("{\"_id\":\"x\"}");
             store.upsert("{\"_id\":\"y\"}");
-            Actor first = store.store.head().actor(0);
+            Actor first = store.actor(store.author());
             long own = store.record("x").vv().get(first);
             store.evict("x");
             assertThat(eviction(store, "x")).isEqualTo(new Eviction(3, new Stub(own, null, null)));
@@ -79,7 +79,8 @@ class EvictionTest {
             store.upsert("{\"_id\":\"x\",\"a\":1}");
             store.update("x", set("a", "2"));
             store.upsert("{\"_id\":\"y\",\"a\":1}");
-            assertThat(actors(store, "x")).containsExactly(first.successor());
+            assertThat(actors(store, "x"))
+                    .containsExactly(store.actor(store.author().successor()));
             assertThat(actors(store, "y")).containsExactly(first);
         }
     }
@@ -96,7 +97,7 @@ class EvictionTest {
             store.transact(insertAll);
 
             assertThat(ids.stream().flatMap(id -> actors(store, id).stream()).distinct())
-                    .containsExactly(store.store.head().actor(0).successor());
+                    .containsExactly(store.actor(store.author().successor()));
         }
     }
 
@@ -116,7 +117,7 @@ class EvictionTest {
             TestUnit.pull(store, author);
             assertThat(eviction(store, "x").stub().ownHlc()).isZero();
             store.update("x", set("a", "2"));
-            assertThat(actors(store, "x")).contains(store.store.head().actor(0));
+            assertThat(actors(store, "x")).contains(store.actor(store.author()));
         }
     }
 

@@ -47,7 +47,8 @@ class IndexEntriesTest {
                 image,
                 image.head().commit() + 1,
                 change,
-                store.store.head().actor(image.identity().epoch()),
+                store.store.head().author(image.identity().epoch()),
+                0,
                 new ChangeWrite(
                         store.storage,
                         image.head().commit() + 1,

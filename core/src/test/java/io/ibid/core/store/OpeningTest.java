@@ -4,7 +4,7 @@ import static io.ibid.core.store.TestStore.CARS;
 import static io.ibid.core.store.TestStore.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.MemoryStorage;
@@ -18,8 +18,6 @@ import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.threshold.Ablation;
-import io.ibid.core.threshold.Tuning;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -137,8 +135,8 @@ class OpeningTest {
             assertThat(old).isNotNull();
             assertThat(fresh).isNotNull();
             assertThat(old.vv().toString()).isNotEqualTo(fresh.vv().toString());
-            assertThat(store.head().actor(0)).isNotEqualTo(actorOf(before));
-            assertThat(fresh.vv().get(actorOf(before))).isZero();
+            assertThat(store.head().author(0)).isNotEqualTo(authorOf(before));
+            assertThat(authorOf(before).lastEvent(fresh.vv(), 0)).isZero();
             assertThat(store.head().commitId()).isEqualTo(4);
         }
         try (Snapshot snapshot = storage.snapshot()) {
@@ -146,8 +144,8 @@ class OpeningTest {
         }
     }
 
-    private static Actor actorOf(StoreId store) {
-        return Actor.derive(TestStore.identity(1).devicePublicKey(), store.bytes(), 0);
+    private static Author authorOf(StoreId store) {
+        return Author.derive(TestStore.identity(1).devicePublicKey(), store.bytes(), 0);
     }
 
     @Test
@@ -155,13 +153,11 @@ class OpeningTest {
         Store unmarked = open(Residence.UNKNOWN);
         StoreId id = unmarked.storeId();
         unmarked.close();
-        open(new Place("here")).close();
-        try (Tuning.Scope broken = Ablation.NOCOPY.install();
-                Store elsewhere = open(new Place("there"))) {
-            assertThat(elsewhere.storeId()).isEqualTo(id);
+        try (Store marked = open(new Place("here"))) {
+            assertThat(marked.storeId()).isEqualTo(id);
         }
         try (Store again = open(new Place("there"))) {
-            assertThat(again.storeId()).as("its mark was settled there").isNotEqualTo(id);
+            assertThat(again.storeId()).as("its mark was settled elsewhere").isNotEqualTo(id);
         }
     }
 
@@ -179,8 +175,8 @@ class OpeningTest {
             insert(store, "b");
             Record fresh = store.head().record(TestStore.key("b"));
             assertThat(fresh).isNotNull();
-            assertThat(fresh.vv().get(actorOf(before))).isZero();
-            assertThat(fresh.vv().get(actorOf(store.storeId()))).isPositive();
+            assertThat(authorOf(before).lastEvent(fresh.vv(), 0)).isZero();
+            assertThat(authorOf(store.storeId()).lastEvent(fresh.vv(), 0)).isPositive();
         }
     }
 }

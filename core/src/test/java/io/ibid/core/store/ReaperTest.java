@@ -128,7 +128,7 @@ class ReaperTest {
             walk(store, rule(100), ALL, 0);
             store.upsert("{\"_id\":\"x\",\"a\":2}");
             assertThat(store.record("x").vv().actor(0))
-                    .isEqualTo(store.store.head().actor(0).successor());
+                    .isEqualTo(store.actor(store.author().successor()));
         }
     }
 

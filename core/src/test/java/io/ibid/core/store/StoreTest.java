@@ -66,7 +66,10 @@ class StoreTest {
         assertThat(again.store.head().commitId()).isEqualTo(1);
         assertThat(again.read("x")).isEqualTo("{\"_id\":\"x\",\"a\":1}");
         assertThat(again.update("x", set("a", "2"))).isEqualTo(2);
-        assertThat(again.record("x").vv().size()).as("the same actor").isEqualTo(1);
+        assertThat(again.author()).isEqualTo(store.author());
+        assertThat(again.record("x").vv().size())
+                .as("an actor for each opening")
+                .isEqualTo(2);
         again.close();
     }
 

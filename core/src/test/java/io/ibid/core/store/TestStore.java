@@ -1,5 +1,7 @@
 package io.ibid.core.store;
 
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.query.data.IndexShape;
@@ -166,6 +168,16 @@ public final class TestStore implements AutoCloseable {
     }
 
     // ---- reading
+
+    /** The author of the first epoch. */
+    Author author() {
+        return store.head().author(0);
+    }
+
+    /** The actor under which this opening writes as an author. */
+    Actor actor(Author author) {
+        return author.actor(store.head().opening());
+    }
 
     /** The JSON of a document of cars, as an undeclared SELECT shows it; null when it is not visible. */
     @Nullable

@@ -7,7 +7,7 @@ import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 
-/** Takes backups of running peers, and later puts a peer's folder back to its backup. One thread. */
+/** Takes backups of running peers, and later puts a peer's folder back to its backup. Two of three restores leave no sign that the opening could find. One thread. */
 public final class Restores {
     private static final long DOWN_US_MAX = 1_000_000;
 
@@ -36,9 +36,10 @@ public final class Restores {
                             peer.anyDisk().copy(random.nextLong()), peer.blobs().copy()));
             return;
         }
-        cluster.trace(peer.address(), "restore", "");
+        boolean isNoticed = random.nextInt(3) == 0;
+        cluster.trace(peer.address(), "restore", isNoticed ? "" : "without a sign");
         peer.die(false);
-        peer.restore(backup.disk.copy(random.nextLong()), backup.files.copy());
+        peer.restore(backup.disk.copy(random.nextLong()), backup.files.copy(), isNoticed);
         cluster.restored(peer);
         cluster.time().after(random.nextLong(DOWN_US_MAX), () -> {
             if (peer.process() == null) {

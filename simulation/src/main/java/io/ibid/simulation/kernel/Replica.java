@@ -1,7 +1,7 @@
 package io.ibid.simulation.kernel;
 
 import io.ibid.core.crdt.Actor;
-import io.ibid.core.crdt.Authorship;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
@@ -44,7 +44,8 @@ final class Replica {
     /** Per sender, its commit up to which this replica has everything. */
     final SortedMap<Integer, Long> tokens = new TreeMap<>();
 
-    private Actor actor;
+    private Author author;
+    private int opening;
     private long stub;
 
     /** The copy of an evicted document that the stub keeps, with the oracle's events of it; null when none is kept. */
@@ -55,7 +56,7 @@ final class Replica {
     Replica(History history, int number) {
         this.history = history;
         this.number = number;
-        this.actor = Actor.derive(new byte[] {(byte) number}, new byte[16], 0);
+        this.author = Author.derive(new byte[] {(byte) number}, new byte[16], 0);
         this.clock = new HybridClock(history.now, 0, HybridClock.HARD_BOUND_MS);
     }
 
@@ -80,13 +81,13 @@ final class Replica {
     }
 
     private Dot nextDot() {
-        if (Authorship.needsNewActor(document.vv(), actor, stub)) {
-            actor = actor.successor();
+        if (author.needsSuccessor(document.vv(), stub)) {
+            author = author.successor();
             stub = 0;
             kept = null;
         }
         long tick = clock.tick(history.now + skewMs);
-        return new Dot(HybridClock.timeFor(document.vv(), tick), actor);
+        return new Dot(HybridClock.timeFor(document.vv(), tick), author.actorFor(document.vv(), opening));
     }
 
     /** Runs the statements in one transaction; those that find no document do nothing. */
@@ -188,7 +189,7 @@ final class Replica {
     /** Where nothing was shown, an INSERT reads back what it wrote and nothing else. */
     private void requireFresh(List<Statement.Write> writes) {
         Document alone = new Document();
-        Edit edit = alone.edit(new Dot(1, actor));
+        Edit edit = alone.edit(new Dot(1, author.name()));
         writes.forEach(write -> write(write, edit, new Event(0, edit.dot(), new BitSet())));
         if (!shown().document().equals(Shown.of(alone.reading()).document())) {
             history.violation("an insert where nothing was shown reads back " + shown().document());
@@ -243,9 +244,11 @@ final class Replica {
     // ---- what else happens to a document
 
     void evict() {
-        stub = Math.max(stub, Authorship.stub(document, actor));
+        if (author.hasEvent(document.vv(), stub)) {
+            stub = author.lastEvent(document.vv(), opening);
+        }
         // Odd replicas keep a copy, so that histories have both ways to write after an eviction.
-        if (number % 2 == 1 && stub != 0 && Authorship.isObsolete(document.vv(), actor, stub)) {
+        if (number % 2 == 1 && stub != 0 && author.hasEvent(document.vv(), stub)) {
             kept = new Kept(document.extract(Known.NOTHING), known);
         }
         document = new Document();
@@ -254,7 +257,9 @@ final class Replica {
         tokens.clear();
     }
 
+    /** Purges the markers of removed fields, and restarts. */
     void reap(int keep) {
+        opening++;
         document.reapTombs(Long.MAX_VALUE, keep);
         history.check(this);
     }

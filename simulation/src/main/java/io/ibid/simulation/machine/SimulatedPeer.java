@@ -249,8 +249,8 @@ public final class SimulatedPeer {
     }
 
     /** Likewise, with the attachment files of the backup. */
-    public void restore(Disk backup, SimulatedBlobs files) {
-        restore(backup, true);
+    public void restore(Disk backup, SimulatedBlobs files, boolean isNoticed) {
+        restore(backup, isNoticed);
         blobs = files;
     }
 

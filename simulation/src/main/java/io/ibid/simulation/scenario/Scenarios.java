@@ -42,8 +42,8 @@ public final class Scenarios {
             case ANCHORACK -> stage -> deletionWithoutServer(stage, true);
             case NOTAG -> Scenarios::closedForAWhile;
             case RECONCOUNT -> Scenarios::strangers;
-            case NOCHAIN -> stage -> restored(stage, false);
-            case NOCOPY -> stage -> restored(stage, true);
+            case NOCHAIN -> stage -> restored(stage, "y");
+            case ONEACTOR -> stage -> restored(stage, "x");
             case NOPERM -> stage -> locked(stage, 1, 2);
             case NOWRITE -> stage -> locked(stage, 2, 1);
             case NOREVOKE -> Scenarios::withdrawn;
@@ -369,8 +369,8 @@ public final class Scenarios {
         stage.start(0);
     }
 
-    /** A folder is put back to an older state, and is written before anybody who has seen more can say so. */
-    private static void restored(Stage stage, boolean isNoticed) {
+    /** A folder is rolled back without a sign, and is written before a peer that has seen more can report that. */
+    private static void restored(Stage stage, String rewrittenId) {
         stage.start(0, 1, 2);
         stage.put(1, "x");
         stage.await(() -> stage.isCaughtUp(0, 1) && stage.isCaughtUp(2, 1));
@@ -380,9 +380,9 @@ public final class Scenarios {
         stage.cut(0, 1);
         stage.cut(1, 2);
         stage.stop(1);
-        stage.restore(1, backup, isNoticed);
+        stage.restore(1, backup, false);
         stage.start(1);
-        stage.put(1, isNoticed ? "x" : "y");
+        stage.put(1, rewrittenId);
         stage.put(1, "z");
         stage.heal(0, 1);
         stage.heal(1, 2);

@@ -166,7 +166,7 @@ class MergeLawsTest {
         a.edit(new Dot(6, new Actor(1, 2))).set(path("y"), Value.of(1));
         b.edit(new Dot(6, new Actor(1, 3))).set(path("z"), Value.of(1));
         Document ab = a.copy();
-        assertThat(ab.merge(b.extract(Known.NOTHING), 1)).isEqualTo(new MergeOutcome(true, true, 1));
+        assertThat(ab.merge(b.extract(Known.NOTHING), 1)).isEqualTo(new MergeOutcome(true, true, 1, false));
         assertThat(Same.state(ab, join(b, a))).isTrue();
         assertThat(ab.slots().get(new SlotKey(path("x"), FieldType.REGISTER)))
                 .isEqualTo(Slot.of(dot, new Cell.Register(Value.of("b"))));

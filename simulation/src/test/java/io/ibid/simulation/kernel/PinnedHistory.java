@@ -56,10 +56,11 @@ enum PinnedHistory {
     AN_ACTOR_WRITES_A_DOCUMENT_OF_WHICH_IT_HAS_FORGOTTEN_EVENTS(Ablation.AMNESIA, history -> {
         Replica a = history.replica(0);
         Replica b = history.replica(1);
-        a.run(insert(set("x", 1)));
+        // A merge would rescue a forgotten register, but cannot tell two shares of a counter apart.
+        a.run(insert(set("x", 1)), update(increment("n", 5)));
         b.pull(a);
         a.evict();
-        a.run(insert(set("y", 2)));
+        a.run(insert(set("x", 2)), update(increment("n", 7)));
         b.pull(a);
         a.pull(b);
     }),

@@ -1,9 +1,10 @@
 package io.ibid.core.store.change;
 
-import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
+import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.MergeOutcome;
 import io.ibid.core.crdt.VersionVector;
@@ -13,6 +14,8 @@ import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.CommitChain;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.PurgeRecords;
 import io.ibid.core.store.image.ReferenceTrust;
@@ -58,6 +61,7 @@ public final class Apply {
     private final Image base;
     private final long commit;
     private final Change change;
+    private final int opening;
     private final Batch batch = new Batch();
     private final RecordWriter writer;
     private final int knownActors;
@@ -69,23 +73,25 @@ public final class Apply {
     private final List<Touch> touched = new ArrayList<>();
     private final List<DocumentKey> repairs = new ArrayList<>();
     private final List<DocumentKey> behindReleasedCopy = new ArrayList<>();
+    private final List<Loss> forks = new ArrayList<>();
     private boolean evicts;
     private boolean hasWarned;
     private int staleCopies;
     /** Whether a unit has touched more than is remembered. */
     private boolean isUnitForgotten;
 
-    private Apply(Image base, long commit, Change change, Actor actor, ChangeWrite output) {
+    private Apply(Image base, long commit, Change change, Author author, int opening, ChangeWrite output) {
         this.output = output;
         this.base = base;
         this.commit = commit;
         this.change = change;
+        this.opening = opening;
         this.writer = new RecordWriter(base.names());
         this.knownActors = base.names().actors.size();
         boolean trustsReferences =
                 !(change instanceof Change.Unit unit) || unit.unit().reception().trustsReferences();
         this.feeds = new FeedWriter(base, batch, commit, change.hlc());
-        this.tables = new TableWriter(base, batch, feeds, commit, change.node(), actor, trustsReferences);
+        this.tables = new TableWriter(base, batch, feeds, commit, change.node(), author, trustsReferences);
         this.retained = new RetainedWriter(base, batch, commit);
         this.delivered = new DeliveredWriter(base, batch, commit, change);
         this.purgeRecords = new PurgeRecords(base);
@@ -95,11 +101,13 @@ public final class Apply {
      * Applies a change. The dictionaries may have grown provisionally afterwards.
      *
      * @param commit the number of the commit that it makes; of one that makes none, the newest there is
-     * @param actor this node's, for the stubs that only this node has
+     * @param author this node's, for the stubs that only this node has
+     * @param opening the id of the opening that has decided the change, for the commit chain
      * @param output takes what is too much for one batch; the batch of the outcome is then the rest of it
      */
-    public static Applied apply(Image base, long commit, Change change, Actor actor, ChangeWrite output) {
-        return new Apply(base, commit, change, actor, output).run();
+    public static Applied apply(
+            Image base, long commit, Change change, Author author, int opening, ChangeWrite output) {
+        return new Apply(base, commit, change, author, opening, output).run();
     }
 
     private Applied run() {
@@ -121,7 +129,7 @@ public final class Apply {
         }
         Metadata.Head head = base.head();
         if (change.makesCommit()) {
-            byte[] link = CommitChain.next(head.link(), commit, change.hlc());
+            byte[] link = CommitChain.next(head.link(), commit, change.hlc(), opening);
             CommitChain.append(batch, base.snapshot(), head.commit(), head.link(), commit, link);
             head = new Metadata.Head(commit, link, change.hlc());
             batch.put(Keys.meta(Keys.HEAD), head.encode());
@@ -347,6 +355,14 @@ public final class Apply {
                 write(key, held);
             }
         }
+        if (!forks.isEmpty()) {
+            log.warn(
+                    "Store {} has sent {} documents that two histories of one peer have written; see system:losses",
+                    unit.unit().sender(),
+                    forks.size());
+            LossTable.additions(base.snapshot(), forks, HybridClock.milliseconds(change.hlc()))
+                    .forEach(side -> side.writeTo(batch, commit));
+        }
         if (staleCopies > 0) {
             log.info(
                     "store {} sent {} stale copies of documents whose tombstones were purged; the deletions stand and are sent to it (stale_peer_policy)",
@@ -415,6 +431,9 @@ public final class Apply {
         }
         if (outcome.receiverKnewMore() || deletion != null) {
             addRepair(staged.key());
+        }
+        if (outcome.isForked() && !StoreThreshold.LOSS_ROWS.isReachedBy(forks.size())) {
+            forks.add(Loss.FORKED_DOCUMENT.withDocument(staged.key()));
         }
         if (outcome.equivocations() > 0 && !hasWarned) {
             hasWarned = true;

@@ -1,6 +1,6 @@
 package io.ibid.core.store.change;
 
-import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
@@ -46,7 +46,7 @@ final class TableWriter {
     private final FeedWriter feeds;
     private final long commit;
     private final NodeEffects node;
-    private final Actor actor;
+    private final Author author;
     private final IndexTable indexes;
     private final boolean trustsReferences;
     private final TreeSet<String> collections = new TreeSet<>();
@@ -63,7 +63,7 @@ final class TableWriter {
             FeedWriter feeds,
             long commit,
             NodeEffects node,
-            Actor actor,
+            Author author,
             boolean trustsReferences) {
         this.trustsReferences = trustsReferences;
         this.base = base;
@@ -71,7 +71,7 @@ final class TableWriter {
         this.feeds = feeds;
         this.commit = commit;
         this.node = node;
-        this.actor = actor;
+        this.author = author;
         this.indexes = new IndexTable(base.indexes(), batch);
         this.identity = base.identity();
         this.evictions = base.evictions();
@@ -178,7 +178,7 @@ final class TableWriter {
         if (before != null && before.commit() > 0 && record == null) {
             batch.removeOnce(Keys.change(collection, before.commit(), id));
         }
-        put(collection, id, before, new Eviction(before == null ? 0 : before.commit(), stub.afterMerge(vv, actor)));
+        put(collection, id, before, new Eviction(before == null ? 0 : before.commit(), stub.afterMerge(vv, author)));
     }
 
     /**
@@ -271,7 +271,7 @@ final class TableWriter {
                 : eviction;
     }
 
-    /** A new actor has issued no events that could have been forgotten, so most stubs go. */
+    /** A new author has issued no events that could have been forgotten, so most stubs go. */
     private void startEpoch() {
         identity = identity.withEpoch(node.epoch());
         batch.put(Keys.meta(Keys.IDENTITY), identity.encode());

@@ -3,6 +3,7 @@ package io.ibid.core.store.check;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.core.store.record.ActorArchive;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.value.ByteReader;
 import java.util.SortedMap;
@@ -32,6 +33,12 @@ final class MetadataCheck {
                     Keys.INDEXES,
                     Keys.APPLYING,
                     Keys.LOG_POSITION -> {}
+            case Keys.ARCHIVED_ACTORS ->
+                check.expect(
+                        ActorArchive.isValid(key, value, image.names().actors),
+                        TABLE,
+                        key,
+                        "it disagrees with the dictionary of actors");
             case Keys.HEAD -> Metadata.Head.decode(in);
             case Keys.IDENTITY ->
                 check.expect(

@@ -59,6 +59,7 @@ public final class Rebuild {
             Keys.COUNT,
             Keys.COLLECTION_NAMES,
             Keys.ACTORS,
+            Keys.ARCHIVED_ACTORS,
             Keys.STORES,
             Keys.APPLYING,
             Keys.PLACE,
@@ -178,7 +179,7 @@ public final class Rebuild {
             try (Snapshot before = target.snapshot()) {
                 long last = Math.min(head.commit(), first + CommitChain.BLOCK - 1);
                 for (long commit = Math.max(1, first); commit <= last; commit++) {
-                    byte[] next = CommitChain.next(link, commit, head.hlc());
+                    byte[] next = CommitChain.next(link, commit, head.hlc(), 0);
                     CommitChain.append(writes.batch(), before, commit - 1, link, commit, next);
                     link = next;
                 }

@@ -1,6 +1,6 @@
 package io.ibid.core.store.decision;
 
-import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Clock;
@@ -49,8 +49,9 @@ public final class Head {
     private long lease;
     private final LatestChanges latest = new LatestChanges();
     private int stubs = -1;
-    private @Nullable Actor actor;
-    private long actorEpoch = -1;
+    private @Nullable Author author;
+    private long authorEpoch = -1;
+    private final OpeningId opening;
 
     /**
      * @param lease up to which time the clock may go without another write, as it is on disk
@@ -63,6 +64,11 @@ public final class Head {
         this.randomness = randomness;
         boolean hasLease = !Ablation.NOLEASE.isOn();
         this.clock = new HybridClock(wall.wallMs(), hasLease ? lease : 0, hardBoundMs);
+        this.opening = new OpeningId(wall, randomness);
+        if (clock.last() == lease) {
+            // Two copies of the store would otherwise continue from its lease with equal times.
+            clock.observe(lease + (opening.value() & 0xffff), wall.wallMs());
+        }
     }
 
     // ---- for the store
@@ -80,13 +86,18 @@ public final class Head {
         }
         if (change.node().startsEpoch() || change instanceof Change.Renewal) {
             stubs = 0;
-            actor = null;
+            author = null;
         }
     }
 
     /** Where transactions may put what they write; null: nowhere. */
     public void spillTo(@Nullable Spill place) {
         spill = place;
+    }
+
+    /** Takes another {@link #opening} whenever the machine has been suspended from now on. */
+    public void watchForSuspension() {
+        opening.watchForSuspension();
     }
 
     // ---- for deciders
@@ -133,6 +144,7 @@ public final class Head {
 
     /** Begins a read-write transaction. */
     public Transaction transaction(WriteSettings settings) {
+        opening.renewIfSuspended();
         return new Transaction(this, settings);
     }
 
@@ -216,16 +228,21 @@ public final class Head {
         return spill;
     }
 
-    /** Who writes here in an epoch. */
-    public Actor actor(long epoch) {
-        Actor known = actor;
-        if (known == null || actorEpoch != epoch) {
+    /** The author of this store in an epoch. */
+    public Author author(long epoch) {
+        Author known = author;
+        if (known == null || authorEpoch != epoch) {
             Metadata.Identity identity = image().identity();
-            known = Actor.derive(identity.deviceKey(), identity.storeId().bytes(), epoch);
-            actor = known;
-            actorEpoch = epoch;
+            known = Author.derive(identity.deviceKey(), identity.storeId().bytes(), epoch);
+            author = known;
+            authorEpoch = epoch;
         }
         return known;
+    }
+
+    /** The random id that tells this opening of the store from all others, also from those of its copies. */
+    public int opening() {
+        return opening.value();
     }
 
     DocumentId generateId() {

@@ -1,27 +1,30 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.threshold.StoreThreshold;
 import java.util.TreeMap;
 
 /**
- * Of each author the newest change that is here, since the store was opened. An author knows all that it has written before, so a change that comes
- * after a newer one of the same author was missing: something was shown without what it depends on. Of what other authors knew it says nothing.
+ * Tracks the newest change of each author that has arrived since the store was opened. An actor knows all that it has written before. So if a
+ * change arrives after a newer one of the same actor, the newer one was shown without it. Dependencies between actors are not tracked.
  * Confined to the holder of the write lock.
  */
 final class LatestChanges {
 
-    private final TreeMap<Actor, Long> byAuthor = new TreeMap<>();
+    private final TreeMap<Actor, Dot> byAuthor = new TreeMap<>();
 
-    /** Whether a document's newer version brings something that an author wrote before, or together with, what is here of him already. */
+    /** Whether a document's newer version brings a change that is no later than the newest known change of its actor. */
     boolean isLate(VersionVector before, VersionVector after) {
         for (int i = 0; i < after.size(); i++) {
-            Actor author = after.actor(i);
-            Long latest = byAuthor.get(author);
+            Actor actor = after.actor(i);
+            Dot latest = byAuthor.get(Author.prefixOf(actor));
             if (latest != null
-                    && Long.compareUnsigned(after.hlc(i), latest) <= 0
-                    && Long.compareUnsigned(after.hlc(i), before.get(author)) > 0) {
+                    && latest.actor().equals(actor)
+                    && Long.compareUnsigned(after.hlc(i), latest.hlc()) <= 0
+                    && Long.compareUnsigned(after.hlc(i), before.get(actor)) > 0) {
                 return true;
             }
         }
@@ -31,9 +34,8 @@ final class LatestChanges {
     /** @param hlcMax the times of documents that were written with a wrong clock lie beyond it, and say nothing of the order of others */
     void add(VersionVector vv, long hlcMax) {
         for (int i = 0; i < vv.size(); i++) {
-            Actor author = vv.actor(i);
-            if (!author.isInitial() && Long.compareUnsigned(vv.hlc(i), hlcMax) <= 0) {
-                add(author, vv.hlc(i));
+            if (!vv.actor(i).isInitial() && Long.compareUnsigned(vv.hlc(i), hlcMax) <= 0) {
+                add(Author.prefixOf(vv.actor(i)), new Dot(vv.hlc(i), vv.actor(i)));
             }
         }
     }
@@ -46,12 +48,12 @@ final class LatestChanges {
         others.byAuthor.forEach(this::add);
     }
 
-    private void add(Actor author, long hlc) {
-        Long latest = byAuthor.get(author);
+    private void add(Actor author, Dot change) {
+        Dot latest = byAuthor.get(author);
         if (latest == null
                 ? !StoreThreshold.TRACKED_AUTHORS.isReachedBy(byAuthor.size())
-                : Long.compareUnsigned(hlc, latest) > 0) {
-            byAuthor.put(author, hlc);
+                : change.compareTo(latest) > 0) {
+            byAuthor.put(author, change);
         }
     }
 }

@@ -2,7 +2,7 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
-import io.ibid.core.crdt.Authorship;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
@@ -12,14 +12,11 @@ import io.ibid.core.store.image.ChangeValue;
 import io.ibid.core.store.image.Eviction;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Metadata;
-import io.ibid.core.store.image.Stub;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.store.record.StoreId;
-import io.ibid.core.threshold.StoreThreshold;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -34,11 +31,11 @@ public final class OwnChanges {
     private final Image image;
     private final DeliveryStatus delivery;
 
-    private @Nullable Actor epochActor;
+    private @Nullable Author epochAuthor;
     private @Nullable Long inheritedUpTo;
 
     /** Derived on first use. */
-    private @Nullable Set<Actor> allActors;
+    private @Nullable Predicate<Actor> allActors;
 
     public OwnChanges(Published state, DeliveryStatus delivery) {
         this.state = state;
@@ -96,7 +93,7 @@ public final class OwnChanges {
     }
 
     private VersionVector ownEntries(Record record) {
-        Actor author = author(record.key());
+        Author author = author(record.key());
         VersionVector vv = record.vv();
         VersionVector own = VersionVector.EMPTY;
         for (int i = 0; i < vv.size(); i++) {
@@ -138,7 +135,7 @@ public final class OwnChanges {
     /** For an entry without that commit, such as one of an earlier release: the document knows it of the events that still have an effect. */
     private long newestLiveOwnCommit(Record record) {
         Document document = record.document();
-        Actor author = author(record.key());
+        Author author = author(record.key());
         VersionVector reap = document.reap();
         long newest =
                 IntStream.range(0, reap.size()).anyMatch(i -> isOwn(reap.actor(i), author)) ? document.reapCommit() : 0;
@@ -152,18 +149,13 @@ public final class OwnChanges {
     }
 
     /** An eviction or a new epoch gives a document another author, and the events of the former ones are still this store's. */
-    private boolean isOwn(Actor actor, Actor author) {
-        return actor.equals(author) || allActors().contains(actor);
+    private boolean isOwn(Actor actor, Author author) {
+        return author.owns(actor) || allActors().test(actor);
     }
 
-    private Set<Actor> allActors() {
+    private Predicate<Actor> allActors() {
         if (allActors == null) {
-            Metadata.Identity identity = image.identity();
-            allActors = Authorship.actors(
-                    identity.deviceKey(),
-                    identity.storeId().bytes(),
-                    identity.epoch() + 1,
-                    StoreThreshold.CROWDED_DOCUMENT_ACTORS.intValue());
+            allActors = image.identity().actors();
         }
         return allActors;
     }
@@ -175,17 +167,11 @@ public final class OwnChanges {
         return inheritedUpTo;
     }
 
-    private Actor author(DocumentKey key) {
-        Stub.Lineage lineage = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
-                .lineage();
-        return lineage == null ? epochActor() : lineage.actor();
-    }
-
-    private Actor epochActor() {
-        if (epochActor == null) {
-            Metadata.Identity identity = image.identity();
-            epochActor = Actor.derive(identity.deviceKey(), identity.storeId().bytes(), identity.epoch());
+    private Author author(DocumentKey key) {
+        if (epochAuthor == null) {
+            epochAuthor = image.identity().author();
         }
-        return epochActor;
+        return Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
+                .lastAuthor(epochAuthor);
     }
 }

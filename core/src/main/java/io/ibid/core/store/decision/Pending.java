@@ -1,5 +1,6 @@
 package io.ibid.core.store.decision;
 
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
@@ -156,7 +157,7 @@ final class Pending {
     }
 
     /** The document's stub with what the transaction has written. */
-    Stub stubAfterWrite() {
-        return dot == null ? stub() : stub().afterWrite(dot.actor(), before().size());
+    Stub stubAfterWrite(Author epochAuthor) {
+        return dot == null ? stub() : stub().afterWrite(before(), epochAuthor);
     }
 }

@@ -140,7 +140,7 @@ public final class Reaper {
                 if (guard.mayForget(key, record.commit())) {
                     Stub stub = Eviction.stubOf(image.eviction(image.collection(key.collection()), key.id()))
                             .afterForgetting(
-                                    record.vv(), head.actor(image.identity().epoch()))
+                                    record.vv(), head.author(image.identity().epoch()), head.opening())
                             .withCopy(null);
                     epochs.stub(stub.ownHlc());
                     tombstones.add(new Change.Evict(key, stub));

@@ -2,6 +2,7 @@ package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Known;
@@ -21,8 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
-import java.util.SortedSet;
-import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,12 +37,14 @@ public final class RedatingDecision {
     private final Image image;
     private final RetainedDocuments retained;
     private final RecordWriter writer;
+    private final Predicate<Actor> isOwn;
 
     private RedatingDecision(Head head) {
         this.head = head;
         this.image = head.image().withNames(head.image().names().overlay());
         this.retained = new RetainedDocuments(image);
         this.writer = new RecordWriter(image.names());
+        this.isOwn = image.identity().actors();
     }
 
     /**
@@ -81,10 +83,10 @@ public final class RedatingDecision {
             return bytes;
         }
         Redating redating = Redating.of(versions.stream().map(Record::document).toList(), presentHlc);
-        // The old times count as forgotten events, so the next write takes a new actor. It then survives even a copy
+        // The old times count as forgotten events, so the next write takes a new author. It then survives even a copy
         // with the old times.
-        Stub left =
-                stub.afterForgetting(vv, head.actor(image.identity().epoch())).withCopy(null);
+        Stub left = stub.afterForgetting(vv, head.author(image.identity().epoch()), head.opening())
+                .withCopy(null);
         Change.Evict evict = new Change.Evict(
                 key, left, copy == null ? null : edited(key, null, redating.apply(copy.document()), hlc));
         if (record == null) {
@@ -103,24 +105,13 @@ public final class RedatingDecision {
 
     /** The greatest time of another store's event, or {@code earliestHlc} if that is greater. */
     private long afterOtherStores(VersionVector vv, Stub stub, long earliestHlc) {
-        SortedSet<Actor> others = new TreeSet<>();
+        Author last = stub.lastAuthor(head.author(image.identity().epoch()));
+        long greatest = earliestHlc;
         for (int i = 0; i < vv.size(); i++) {
-            if (Long.compareUnsigned(vv.hlc(i), earliestHlc) > 0) {
-                others.add(vv.actor(i));
+            if (!last.owns(vv.actor(i)) && !isOwn.test(vv.actor(i))) {
+                greatest = HybridClock.max(greatest, vv.hlc(i));
             }
         }
-        // Each rewrite after an eviction may have taken a successor, and a new epoch forgets how many.
-        long successors = StoreThreshold.CROWDED_DOCUMENT_ACTORS.value();
-        if (stub.lineage() != null) {
-            others.remove(stub.lineage().actor());
-            successors = Math.max(successors, stub.lineage().actors());
-        }
-        for (long epoch = image.identity().epoch(); epoch >= 0 && !others.isEmpty(); epoch--) {
-            Actor own = head.actor(epoch);
-            for (long i = 0; i <= successors && !others.isEmpty(); i++, own = own.successor()) {
-                others.remove(own);
-            }
-        }
-        return others.stream().mapToLong(vv::get).reduce(earliestHlc, HybridClock::max);
+        return greatest;
     }
 }

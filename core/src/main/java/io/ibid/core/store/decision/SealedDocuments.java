@@ -1,6 +1,7 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
@@ -28,11 +29,13 @@ final class SealedDocuments {
     private final Image image;
     private final RecordWriter writer;
     private final long hlc;
+    private final Author epochAuthor;
 
-    private SealedDocuments(Image image, RecordWriter writer, long hlc) {
+    private SealedDocuments(Image image, RecordWriter writer, long hlc, Author epochAuthor) {
         this.image = image;
         this.writer = writer;
         this.hlc = hlc;
+        this.epochAuthor = epochAuthor;
     }
 
     /**
@@ -41,8 +44,9 @@ final class SealedDocuments {
      *
      * @param hlc the time of the transaction
      */
-    static Iterable<Change.DocumentChange> of(PendingTable pendings, Image image, RecordWriter writer, long hlc) {
-        SealedDocuments sealed = new SealedDocuments(image, writer, hlc);
+    static Iterable<Change.DocumentChange> of(
+            PendingTable pendings, Image image, RecordWriter writer, long hlc, Author epochAuthor) {
+        SealedDocuments sealed = new SealedDocuments(image, writer, hlc, epochAuthor);
         PendingStorage storage = pendings.seal();
         if (storage != null && storage.isOnDisk()) {
             return () -> sealed.read(storage);
@@ -103,7 +107,7 @@ final class SealedDocuments {
             encoded = writer.encode(document, Arrivals.PENDING, hlc);
         }
         Edited edited = new Edited(pending.key, image, pending.base, encoded);
-        return new Change.Write(pending.key, event, pending.evicted(), pending.stubAfterWrite(), edited);
+        return new Change.Write(pending.key, event, pending.evicted(), pending.stubAfterWrite(epochAuthor), edited);
     }
 
     private Iterator<Change.DocumentChange> read(PendingStorage storage) {

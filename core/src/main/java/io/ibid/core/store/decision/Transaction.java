@@ -1,8 +1,8 @@
 package io.ibid.core.store.decision;
 
 import io.ibid.core.auth.Permissions;
-import io.ibid.core.crdt.Actor;
 import io.ibid.core.crdt.Arrivals;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Dot;
@@ -83,7 +83,8 @@ public final class Transaction implements Target {
     private List<Warning> warnings = new ArrayList<>();
     private @Nullable Source source;
     private int sidePutsAtSavepoint;
-    private final Actor actor;
+    private final Author epochAuthor;
+    private final int opening;
     private Permissions author = Permissions.ALL;
     /** The store's epoch after this transaction. */
     private long nextEpoch;
@@ -100,7 +101,8 @@ public final class Transaction implements Target {
         this.pendings = new PendingTable(image, head.spill());
         this.expected = new Expected(image, settings, head.spill());
         this.nextEpoch = image.identity().epoch();
-        this.actor = head.actor(nextEpoch);
+        this.epochAuthor = head.author(nextEpoch);
+        this.opening = head.opening();
         this.retainer = new Retainer(head.newest(), image, settings.retention());
         this.keeper = new Keeper(head, settings.retention().delivery());
     }
@@ -213,8 +215,8 @@ public final class Transaction implements Target {
     private boolean insertInitial(Pending pending, Value.Struct document, TypedFields fields) {
         InitialContent content = new InitialContent();
         fields.insert(content, document);
-        // The event is everybody's and exempt from the rule of no amnesia, so it is no reason for a new actor.
-        Dot dot = new Dot(HybridClock.timeFor(pending.before(), tick()), actor);
+        // The event is the same whoever writes it, so a discarded version is no reason for a new author.
+        Dot dot = new Dot(HybridClock.timeFor(pending.before(), tick()), epochAuthor.actor(opening));
         Document target = pending.document(image);
         Edit edit = target.edit(dot, pending.before());
         if (!edit.initial(pending.key.collection(), pending.key.id(), content)) {
@@ -300,7 +302,7 @@ public final class Transaction implements Target {
             // What this transaction has written leaves the store with the copy, so the stub must cover it.
             evicted = new Change.Evict(
                     pending.key,
-                    stubAfterEviction(pending.stubAfterWrite(), record),
+                    stubAfterEviction(pending.stubAfterWrite(epochAuthor), record),
                     retained(pending, copy),
                     evicted == null ? null : evicted.keep());
         } else if (evicted == null && pending.base != null) {
@@ -385,7 +387,7 @@ public final class Transaction implements Target {
         note(pending);
         Stub stub = pending.base == null || pending.evicted() != null
                 ? pending.stub()
-                : pending.stub().afterForgetting(pending.base.vv(), actor);
+                : pending.stub().afterForgetting(pending.base.vv(), epochAuthor, opening);
         pending.evict(new Change.Evict(
                 pending.key, counted(stub.withCopy(null)), copy == null ? null : retained(pending, copy), keep));
         pendings.written(pending.encodedBytes());
@@ -396,7 +398,7 @@ public final class Transaction implements Target {
     }
 
     private Stub stubAfterEviction(Stub before, Record evicted) {
-        Stub stub = before.afterForgetting(evicted.vv(), actor);
+        Stub stub = before.afterForgetting(evicted.vv(), epochAuthor, opening);
         if (stub.wantsCopy(evicted.vv()) && mayKeepCopy(evicted)) {
             return stub.withCopy(evicted.document().extract(Known.NOTHING));
         }
@@ -468,7 +470,7 @@ public final class Transaction implements Target {
             if (time != hlc && head.adopt(time)) {
                 hlc = time;
             }
-            dot = new Dot(time, pending.stub().author(vv, actor));
+            dot = new Dot(time, pending.stub().author(vv, epochAuthor).actorFor(vv, opening));
             pending.begin(dot);
         }
         return dot;
@@ -480,7 +482,7 @@ public final class Transaction implements Target {
      */
     private VersionVector forgotten(Pending pending) {
         long ownHlc = pending.stub().ownHlc();
-        VersionVector own = ownHlc == 0 ? VersionVector.EMPTY : VersionVector.of(actor, ownHlc);
+        VersionVector own = ownHlc == 0 ? VersionVector.EMPTY : VersionVector.of(epochAuthor.name(), ownHlc);
         VersionVector forgotten = own.isEmpty() || head.isAcceptable(own) ? own : VersionVector.EMPTY;
         Record copy = pending.eviction == null && pending.evicted() == null ? null : retainer.earlierCopy(pending);
         return copy == null ? forgotten : forgotten.join(copy.vv());
@@ -554,7 +556,7 @@ public final class Transaction implements Target {
             return pending != null && (pending.isChanged() || pending.evicted() != null);
         });
         sealed = true;
-        return SealedDocuments.after(releases, SealedDocuments.of(pendings, image, writer, hlc));
+        return SealedDocuments.after(releases, SealedDocuments.of(pendings, image, writer, hlc, epochAuthor));
     }
 
     /** A content that was given up stays undelivered if the transaction has written its token again. */

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.OptionalInt;
 
 /**
- * The chain of hashes over all commits, {@code chain(n) = SHA-256(chain(previous) || n || hlc)} cut to 16 bytes. Two stores with one
+ * The chain of hashes over all commits, {@code chain(n) = SHA-256(chain(previous) || n || hlc || opening)} cut to 16 bytes. Two stores with one
  * id, one of them restored from a backup or copied, agree on the chain up to where they parted and nowhere beyond: a resume token
  * that carries four bytes of it shows whether its commit is one of ours.
  *
@@ -30,10 +30,14 @@ public final class CommitChain {
 
     private CommitChain() {}
 
-    public static byte[] next(byte[] previous, long commit, long hlc) {
+    public static byte[] next(byte[] previous, long commit, long hlc, int opening) {
         MessageDigest digest = Sha256.digest();
         digest.update(previous);
-        digest.update(ByteBuffer.allocate(16).putLong(commit).putLong(hlc).array());
+        digest.update(ByteBuffer.allocate(20)
+                .putLong(commit)
+                .putLong(hlc)
+                .putInt(opening)
+                .array());
         return Arrays.copyOf(digest.digest(), LINK_BYTES);
     }
 

@@ -28,6 +28,14 @@ public record Loss(
     /** A server has lost changes that it had acknowledged, and the device has no copy left. */
     public static final String SERVER_ROLLBACK = "serverRollback";
 
+    /** A peer was rolled back or copied, and its two histories could not be told apart. */
+    public static final String ROLLBACK = "rollback";
+
+    public static final Loss FORKED_DOCUMENT = new Loss(
+            ROLLBACK,
+            "A peer was rolled back or copied, and both of its histories have written this document. Their"
+                    + " fields were merged, but increments of a counter may be missing.");
+
     /** Stands for the rows for which the list had no capacity. */
     public static final String OMITTED = "omitted";
 

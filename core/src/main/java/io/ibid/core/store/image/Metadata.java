@@ -1,5 +1,7 @@
 package io.ibid.core.store.image;
 
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -8,9 +10,11 @@ import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.StoreId;
+import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** What stands in the metadata table besides the dictionaries, and how. Stateless. */
@@ -48,7 +52,7 @@ public final class Metadata {
     /**
      * Who the store is. Per node.
      *
-     * @param epoch counts the actors that this store has written under, from 0
+     * @param epoch counts the authors that this store has written as, from 0
      */
     @SuppressWarnings("ArrayRecordComponent")
     public record Identity(String databaseId, byte[] deviceKey, StoreId storeId, long epoch) {
@@ -66,6 +70,17 @@ public final class Metadata {
             Identity identity = new Identity(in.text(), in.blob(), StoreId.of(in.bytes(StoreId.LENGTH)), in.varint());
             in.expectEnd();
             return identity;
+        }
+
+        /** The author of the present epoch. */
+        public Author author() {
+            return Author.derive(deviceKey, storeId.bytes(), epoch);
+        }
+
+        /** Recognizes the actors of all epochs, and of the successors that a document takes before it counts as crowded. */
+        public Predicate<Actor> actors() {
+            return Author.actorsOf(
+                    deviceKey, storeId.bytes(), epoch + 1, StoreThreshold.CROWDED_DOCUMENT_ACTORS.intValue());
         }
 
         public Identity withEpoch(long next) {

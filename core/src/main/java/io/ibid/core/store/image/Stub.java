@@ -1,7 +1,7 @@
 package io.ibid.core.store.image;
 
 import io.ibid.core.crdt.Actor;
-import io.ibid.core.crdt.Authorship;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.DeltaCodec;
 import io.ibid.core.crdt.VersionVector;
@@ -12,16 +12,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a store remembers in order to choose the actor under which it writes one document ({@link Authorship}). Most documents need
- * no stub: the store writes them under the actor of its epoch. Immutable.
+ * What a store remembers in order to choose the {@link Author} of one document. Most documents need no stub: the store writes
+ * them as the author of its epoch. Immutable.
  *
  * <p>Every actor stays in the document's version vector for good, so the stub keeps their number down. After an eviction only this
- * document gets a new actor. Once the document has many actors, the store keeps its actor across epochs; and if it keeps evicting and
+ * document gets a new author. Once the document has many actors, the store keeps its author across epochs; and if it keeps evicting and
  * rewriting the document, it keeps a copy to continue from. See docs/internals/decisions/removal.md.
  *
- * @param ownHlc the time of the actor's newest event that the store has evicted or purged; 0 if the document has all its events
- * @param lineage null if the store writes the document under the actor of its epoch
- * @param copy the evicted document with all events of the actor, as an encoded {@link Delta}; null if none is kept
+ * @param ownHlc the time of the author's last event that the store has evicted or purged; 0 if the document has all its events
+ * @param lineage null if the store writes the document as the author of its epoch
+ * @param copy the evicted document with all events of the author, as an encoded {@link Delta}; null if none is kept
  */
 @SuppressWarnings("ArrayRecordComponent")
 public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] copy) {
@@ -29,12 +29,12 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
     public static final Stub NONE = new Stub(0, null, null);
 
     /**
-     * The actor that the store uses for this document alone.
+     * The author that the store uses for this document alone.
      *
      * @param actors how many actors the document has at least, counting those that the store has evicted
      * @param isRewritten whether the store has written the document again after evicting it
      */
-    public record Lineage(Actor actor, int actors, boolean isRewritten) {}
+    public record Lineage(Author author, int actors, boolean isRewritten) {}
 
     public boolean isEmpty() {
         return ownHlc == 0 && lineage == null;
@@ -42,10 +42,15 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
 
     // ---- writing the document
 
-    /** The actor that may write the document, given the events that it has now. */
-    public Actor author(VersionVector document, Actor epochActor) {
-        Actor actor = actor(epochActor);
-        return copy == null && Authorship.needsNewActor(document, actor, ownHlc) ? actor.successor() : actor;
+    /** The author of the store's last write of the document. */
+    public Author lastAuthor(Author epochAuthor) {
+        return lineage == null ? epochAuthor : lineage.author();
+    }
+
+    /** The author that may write the document, given the events that it has now. */
+    public Author author(VersionVector document, Author epochAuthor) {
+        Author last = lastAuthor(epochAuthor);
+        return copy == null && last.needsSuccessor(document, ownHlc) ? last.successor() : last;
     }
 
     /** The kept copy, which must be merged into the document before {@link #author} writes it; null if there is none. */
@@ -56,9 +61,11 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
     /**
      * The stub after a local write.
      *
-     * @param actors the size of the document's version vector before the write
+     * @param before the document's version vector before the write
      */
-    public Stub afterWrite(Actor author, int actors) {
+    public Stub afterWrite(VersionVector before, Author epochAuthor) {
+        Author author = author(before, epochAuthor);
+        int actors = before.size();
         int known = lineage == null ? 0 : lineage.actors();
         if (ownHlc != 0) {
             return new Stub(0, new Lineage(author, Math.max(known, actors) + (copy == null ? 1 : 0), true), null);
@@ -70,8 +77,8 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
     }
 
     /** The stub once the document is stored with these events: a remote peer may have brought back what was evicted. */
-    public Stub afterMerge(Supplier<VersionVector> document, Actor epochActor) {
-        return ownHlc != 0 && Authorship.isObsolete(document.get(), actor(epochActor), ownHlc)
+    public Stub afterMerge(Supplier<VersionVector> document, Author epochAuthor) {
+        return ownHlc != 0 && lastAuthor(epochAuthor).hasEvent(document.get(), ownHlc)
                 ? new Stub(0, lineage, null)
                 : this;
     }
@@ -79,9 +86,11 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
     // ---- forgetting the document
 
     /** The stub after a document with these events was evicted or purged. */
-    public Stub afterForgetting(VersionVector document, Actor epochActor) {
-        long forgotten = document.get(actor(epochActor));
-        return Long.compareUnsigned(forgotten, ownHlc) > 0 ? new Stub(forgotten, lineage, null) : this;
+    public Stub afterForgetting(VersionVector document, Author epochAuthor, int opening) {
+        // While discarded events are missing, the store has written nothing since, and the stub stands for all of its
+        // events.
+        long forgotten = ownHlc == 0 ? lastAuthor(epochAuthor).lastEvent(document, opening) : 0;
+        return forgotten == 0 ? this : new Stub(forgotten, lineage, null);
     }
 
     /** Whether the store is likely to rewrite the evicted document, which has too many actors to get another one each time. */
@@ -89,7 +98,7 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
         return lineage != null
                 && lineage.isRewritten()
                 && ownHlc != 0
-                && Authorship.isObsolete(document, lineage.actor(), ownHlc)
+                && lineage.author().hasEvent(document, ownHlc)
                 && StoreThreshold.CROWDED_DOCUMENT_ACTORS.isReachedBy(Math.max(lineage.actors(), document.size()));
     }
 
@@ -97,7 +106,7 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
         return new Stub(ownHlc, lineage, document == null ? null : DeltaCodec.encode(document));
     }
 
-    /** The stub in the next epoch. Its actor has written nothing yet, so only a stub that spares a crowded document an actor stays. */
+    /** The stub in the next epoch. Its author has written nothing yet, so only a stub that spares a crowded document an actor stays. */
     public Stub inNextEpoch() {
         boolean isKept = copy != null
                 || (lineage != null
@@ -106,17 +115,13 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
         return isKept ? this : NONE;
     }
 
-    private Actor actor(Actor epochActor) {
-        return lineage == null ? epochActor : lineage.actor();
-    }
-
     // ---- bytes
 
     /** Writes the stub as the last field of a value. */
     public ByteWriter write(ByteWriter out) {
         out.varint(ownHlc);
         if (lineage != null) {
-            out.bytes(lineage.actor().bytes()).varint(lineage.actors()).u8(lineage.isRewritten() ? 1 : 0);
+            out.bytes(lineage.author().name().bytes()).varint(lineage.actors()).u8(lineage.isRewritten() ? 1 : 0);
         }
         return copy == null ? out : out.blob(copy);
     }
@@ -126,7 +131,8 @@ public record Stub(long ownHlc, @Nullable Lineage lineage, byte @Nullable [] cop
         long ownHlc = in.varint();
         Lineage lineage = in.remaining() == 0
                 ? null
-                : new Lineage(Actor.of(in.bytes(Actor.LENGTH)), in.varint(Integer.MAX_VALUE), in.varint(1) == 1);
+                : new Lineage(
+                        new Author(Actor.of(in.bytes(Actor.LENGTH))), in.varint(Integer.MAX_VALUE), in.varint(1) == 1);
         byte[] copy = in.remaining() == 0 ? null : in.blob();
         in.expectEnd();
         return new Stub(ownHlc, lineage, copy);

@@ -2,6 +2,7 @@ package io.ibid.core.store.record;
 
 import io.ibid.core.value.MalformedException;
 import java.util.Arrays;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -13,29 +14,38 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Dictionary<T> {
 
+    /** Holds the entries that come before a dictionary's own: the dictionary below an overlay, or an archive on disk. */
+    interface Earlier<T> {
+        /** Returns 0 for an unknown name. */
+        int find(T name);
+
+        T name(long number);
+    }
+
+    /** The names in memory. The one at index 0 has the number {@code offset + 1}. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Resident(int offset, Object[] names) {}
+
     /** What it names, for messages. */
     private final String kind;
 
-    private final @Nullable Dictionary<T> parent;
-    /** The greatest number of the parent. */
-    private final int inherited;
-
+    private final @Nullable Earlier<T> earlier;
     private final ConcurrentHashMap<T, Integer> numbers = new ConcurrentHashMap<>();
-    private volatile Object[] names = new Object[4];
+    private volatile Resident resident;
     private volatile int size;
     private int written;
 
     Dictionary(String kind) {
-        this.kind = kind;
-        this.parent = null;
-        this.inherited = 0;
+        this(kind, null, 0);
     }
 
-    private Dictionary(Dictionary<T> parent) {
-        this.kind = parent.kind;
-        this.parent = parent;
-        this.inherited = parent.size;
-        this.size = inherited;
+    /** @param earlierSize the greatest number that is looked up in {@code earlier} */
+    Dictionary(String kind, @Nullable Earlier<T> earlier, int earlierSize) {
+        this.kind = kind;
+        this.earlier = earlier;
+        this.resident = new Resident(earlierSize, new Object[4]);
+        this.size = earlierSize;
+        this.written = earlierSize;
     }
 
     /**
@@ -43,7 +53,18 @@ public final class Dictionary<T> {
      * may never happen: it must not use up numbers, or replicas would differ.
      */
     Dictionary<T> overlay() {
-        return new Dictionary<>(this);
+        Earlier<T> parent = new Earlier<>() {
+            @Override
+            public int find(T name) {
+                return Dictionary.this.find(name);
+            }
+
+            @Override
+            public T name(long number) {
+                return Dictionary.this.name(number);
+            }
+        };
+        return new Dictionary<>(kind, parent, size);
     }
 
     /** How many there are: the greatest number. */
@@ -53,11 +74,13 @@ public final class Dictionary<T> {
 
     /** The number, 0 when there is none yet. */
     public int find(T name) {
-        Integer number = parent == null ? null : parent.numbers.get(name);
-        if (number == null || number > inherited) {
-            number = numbers.get(name);
+        Integer own = numbers.get(name);
+        if (own != null) {
+            return own;
         }
-        return number == null ? 0 : number;
+        int offset = resident.offset();
+        int number = offset == 0 ? 0 : Objects.requireNonNull(earlier).find(name);
+        return number <= offset ? number : 0;
     }
 
     /** The name of a number that was read from the store. */
@@ -69,23 +92,26 @@ public final class Dictionary<T> {
             throw new MalformedException(
                     "Unknown " + kind + " number " + Long.toUnsignedString(number) + "; the dictionary has " + known);
         }
-        return parent != null && number <= inherited ? parent.name(number) : (T) names[(int) number - 1 - inherited];
+        Resident now = resident;
+        return number <= now.offset()
+                ? Objects.requireNonNull(earlier).name(number)
+                : (T) now.names()[(int) number - 1 - now.offset()];
     }
 
-    /** The number, a new one if need be. Turn holder; provisional until {@link #written}. */
+    /** The number, a new one if need be. Holder of the write lock; provisional until {@link #written}. */
     public int number(T name) {
         int known = find(name);
         return known > 0 ? known : append(name);
     }
 
     private int append(T name) {
-        Object[] room = names;
-        int place = size - inherited;
-        if (place == room.length) {
-            room = Arrays.copyOf(room, place * 2);
+        Resident now = resident;
+        int index = size - now.offset();
+        if (index == now.names().length) {
+            now = new Resident(now.offset(), Arrays.copyOf(now.names(), index * 2));
         }
-        room[place] = name;
-        names = room;
+        now.names()[index] = name;
+        resident = now;
         int number = size + 1;
         size = number;
         numbers.put(name, number);
@@ -101,25 +127,42 @@ public final class Dictionary<T> {
         written = size;
     }
 
-    /** Tells the entries that the disk does not know yet. Turn holder. */
+    /** The greatest number that is not held in memory here. */
+    int earlierSize() {
+        return resident.offset();
+    }
+
+    /** Frees the memory of the entries up to this number, which {@link Earlier} has from now on. Holder of the write lock. */
+    void releaseUpTo(int number) {
+        Resident before = resident;
+        int released = number - before.offset();
+        if (released < 0 || number > written) {
+            throw new AssertionError(
+                    "cannot release " + kind + " " + number + " of " + before.offset() + ".." + written);
+        }
+        // The offset moves first, so that a reader that misses a name in memory looks for it among the earlier entries.
+        resident = new Resident(number, Arrays.copyOfRange(before.names(), released, released + size - number + 1));
+        for (int i = 0; i < released; i++) {
+            numbers.remove(before.names()[i]);
+        }
+    }
+
+    /** Reports the entries that the disk does not know yet. Holder of the write lock. */
     void forEachUnwritten(ObjIntConsumer<T> action) {
         for (int number = written + 1; number <= size; number++) {
             action.accept(name(number), number);
         }
     }
 
-    /** The batch with the new entries is written. Turn holder. */
+    /** The batch with the new entries is written. Holder of the write lock. */
     void written() {
         written = size;
     }
 
-    /** The batch with the new entries will not be written. Turn holder; no reader has seen their numbers. */
-    @SuppressWarnings("unchecked")
+    /** The batch with the new entries will not be written. Holder of the write lock; no reader has seen their numbers. */
     void discardUnwritten() {
-        Object[] room = names;
         for (int number = size; number > written; number--) {
-            T name = (T) room[number - 1];
-            numbers.remove(name);
+            numbers.remove(name(number));
         }
         size = written;
     }

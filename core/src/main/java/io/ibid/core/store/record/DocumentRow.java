@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.HybridClock;
 import io.ibid.core.crdt.Sibling;
@@ -205,7 +206,9 @@ public class DocumentRow implements Row {
             }
             if (!(value instanceof Value.Missing)) {
                 rows.add(Value.Struct.builder()
-                        .put("author", Value.of(sibling.dot().actor().toString()))
+                        .put(
+                                "author",
+                                Value.of(Author.prefixOf(sibling.dot().actor()).toString()))
                         .put(
                                 "time",
                                 Value.of(HybridClock.milliseconds(sibling.dot().hlc())))

@@ -277,6 +277,7 @@ public final class Keys {
     public static final byte COUNT = 'n';
     public static final byte COLLECTION_NAMES = 'c';
     public static final byte ACTORS = 'a';
+    public static final byte ARCHIVED_ACTORS = 'b';
     public static final byte STORES = 's';
     public static final byte INHERITED = 'o';
     public static final byte APPLYING = 'p';

@@ -4,6 +4,8 @@ import io.ibid.core.crdt.Actor;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.threshold.StoreThreshold;
 import java.nio.charset.StandardCharsets;
 
 /** The three dictionaries of a store, in which keys and records speak. Confinement as in {@link Dictionary}. */
@@ -13,8 +15,16 @@ public final class Names {
     public final Dictionary<Actor> actors;
     public final Dictionary<StoreId> stores;
 
+    /** The greatest number of an actor that is archived once the batch in flight is written. */
+    private int archivedActors;
+
     Names() {
-        this(new Dictionary<>("collection"), new Dictionary<>("actor"), new Dictionary<>("store"));
+        this(new Dictionary<>("actor"));
+    }
+
+    private Names(Dictionary<Actor> actors) {
+        this(new Dictionary<>("collection"), actors, new Dictionary<>("store"));
+        archivedActors = actors.earlierSize();
     }
 
     private Names(Dictionary<String> collections, Dictionary<Actor> actors, Dictionary<StoreId> stores) {
@@ -28,26 +38,31 @@ public final class Names {
         return new Names(collections.overlay(), actors.overlay(), stores.overlay());
     }
 
-    /** The dictionaries as they are on disk. */
+    /** The dictionaries as they are on disk, wholly in memory. For reading only. */
     public static Names load(Snapshot snapshot) {
-        Names names = new Names();
-        load(
-                snapshot,
-                Keys.COLLECTION_NAMES,
-                value -> names.collections.load(new String(value, StandardCharsets.UTF_8)));
-        load(snapshot, Keys.ACTORS, value -> names.actors.load(Actor.of(value)));
-        load(snapshot, Keys.STORES, value -> names.stores.load(StoreId.of(value)));
-        return names;
+        return new Names().loadResident(snapshot);
+    }
+
+    /** The dictionaries of an open store, which reads its {@linkplain ActorArchive older actors} on demand. */
+    public static Names open(Snapshot snapshot, Storage storage) {
+        Dictionary<Actor> actors = new Dictionary<>("actor", new ActorArchive(storage), ActorArchive.size(snapshot));
+        return new Names(actors).loadResident(snapshot);
+    }
+
+    private Names loadResident(Snapshot snapshot) {
+        load(snapshot, Keys.COLLECTION_NAMES, 1, value -> collections.load(new String(value, StandardCharsets.UTF_8)));
+        load(snapshot, Keys.ACTORS, actors.size() + 1, value -> actors.load(Actor.of(value)));
+        load(snapshot, Keys.STORES, 1, value -> stores.load(StoreId.of(value)));
+        return this;
     }
 
     private interface Entry {
         void load(byte[] value);
     }
 
-    private static void load(Snapshot snapshot, byte letter, Entry entry) {
-        byte[] prefix = Keys.meta(letter);
-        int expected = 1;
-        try (Cursor cursor = snapshot.scan(prefix, Keys.after(prefix), false)) {
+    private static void load(Snapshot snapshot, byte letter, int first, Entry entry) {
+        int expected = first;
+        try (Cursor cursor = snapshot.scan(Keys.meta(letter, first), Keys.after(Keys.meta(letter)), false)) {
             while (cursor.next()) {
                 byte[] key = cursor.key();
                 Corruption.check(
@@ -63,17 +78,26 @@ public final class Names {
                 batch.put(Keys.meta(Keys.COLLECTION_NAMES, number), name.getBytes(StandardCharsets.UTF_8)));
         actors.forEachUnwritten((actor, number) -> batch.put(Keys.meta(Keys.ACTORS, number), actor.bytes()));
         stores.forEachUnwritten((store, number) -> batch.put(Keys.meta(Keys.STORES, number), store.bytes()));
+        int from = actors.earlierSize();
+        if (StoreThreshold.RESIDENT_ACTORS.isExceededBy(actors.size() - from)) {
+            archivedActors = from + StoreThreshold.RESIDENT_ACTORS.intValue() / 2;
+            ActorArchive.append(batch, actors, from, archivedActors);
+        }
     }
 
     public void written() {
         collections.written();
         actors.written();
         stores.written();
+        if (archivedActors > actors.earlierSize()) {
+            actors.releaseUpTo(archivedActors);
+        }
     }
 
     public void discardUnwritten() {
         collections.discardUnwritten();
         actors.discardUnwritten();
         stores.discardUnwritten();
+        archivedActors = actors.earlierSize();
     }
 }

@@ -34,6 +34,10 @@ public record RemotePeer(
     }
 
     /** Whether it accepts a new credential within a session. */
+    public boolean survivesRollbacks() {
+        return has(Message.Hello.OPENING_ACTORS);
+    }
+
     public boolean supportsRenewal() {
         return has(Message.Hello.RENEWALS);
     }

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.crdt.Actor;
-import io.ibid.core.crdt.Authorship;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.SubscriptionQuery;
@@ -17,11 +17,11 @@ import io.ibid.core.sync.subscription.QueryKey;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * So no remote peer can push what was not requested. Built on the loop, and read under the write lock.
  */
 final class AcceptancePolicy implements Reception {
-    // A sender's actors are hashes of its keys, and only so many are tried. A change by another one stays refused.
+    // A sender's authors are hashes of its keys, and only so many are tried. A change by another one stays refused.
     private static final int SENDER_EPOCHS = 256;
     private static final int SENDER_SUCCESSORS = 7;
 
@@ -48,7 +48,7 @@ final class AcceptancePolicy implements Reception {
     private final SortedSet<String> completeCollections = new TreeSet<>();
 
     /** Derived on first use. */
-    private @Nullable Set<Actor> senderActors;
+    private @Nullable Predicate<Actor> senderActors;
 
     AcceptancePolicy(ReceiveContext context) {
         SyncHost host = context.host();
@@ -109,10 +109,10 @@ final class AcceptancePolicy implements Reception {
     @Override
     public boolean isWrittenBySender(VersionVector events) {
         if (senderActors == null) {
-            senderActors = Authorship.actors(
+            senderActors = Author.actorsOf(
                     remote.peerKey().bytes(), remote.storeId().bytes(), SENDER_EPOCHS, SENDER_SUCCESSORS);
         }
-        return IntStream.range(0, events.size()).mapToObj(events::actor).allMatch(senderActors::contains);
+        return IntStream.range(0, events.size()).mapToObj(events::actor).allMatch(senderActors);
     }
 
     @Override

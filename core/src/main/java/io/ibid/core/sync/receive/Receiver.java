@@ -298,6 +298,9 @@ public final class Receiver {
         if (phase != Phase.AWAITING_RESUME_OK) {
             throw new ProtocolException("RESET is only legal between RESUME and RESUME_OK");
         }
+        if (reset.reason().provesRestore() && !context.remote().survivesRollbacks()) {
+            context.reportUnrepairedRollback();
+        }
         tokens.invalidate(reset.collections());
         if (reset.reason() == Message.Reset.Reason.CHAIN || reset.reason() == Message.Reset.Reason.AHEAD) {
             context.host().deliveries().onRollback(context.remote(), 0);

@@ -92,6 +92,7 @@ final class Handshake {
                 | Message.Hello.RESUMES
                 | Message.Hello.RENEWALS
                 | Message.Hello.LOSSES
+                | Message.Hello.OPENING_ACTORS
                 | (host.access().supportsSignedVersions(leadsUpstream()) ? Message.Hello.SIGNED_VERSIONS : 0)
                 | (host.access().login().authorities().isEmpty() ? 0 : Message.Hello.LOGINS)
                 | (host.tombstones().resurrects() ? Message.Hello.RESURRECTS : 0)

@@ -1,14 +1,18 @@
 package io.ibid.core.sync.status;
 
 import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.Dictionary;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 
-/** The rows of {@code system:authors}. An actor is a hash of a peer's key, store id and epoch, so it is derived again from these. */
+/** The rows of {@code system:authors}. An author is a hash of a peer's key, store id and epoch, so it is derived again from these. */
 final class Authors {
     private Authors() {}
 
@@ -16,26 +20,35 @@ final class Authors {
         List<Value.Struct> rows = new ArrayList<>();
         Metadata.Identity local = now.image().identity();
         for (long epoch = 0; epoch <= local.epoch(); epoch++) {
-            Actor actor = Actor.derive(local.deviceKey(), local.storeId().bytes(), epoch);
-            rows.add(row(actor, PeerKey.of(local.deviceKey()), true));
+            Author author = Author.derive(local.deviceKey(), local.storeId().bytes(), epoch);
+            rows.add(row(author, PeerKey.of(local.deviceKey()), true));
         }
+        Set<Actor> present = prefixes(now.image().names().actors);
         for (PeerStatus peer : remotePeers) {
             // A remote peer does not report its epoch. The list ends before the first later epoch that has written
             // nothing here.
             for (long epoch = 0; ; epoch++) {
-                Actor actor = Actor.derive(peer.key().bytes(), peer.storeId().bytes(), epoch);
-                if (epoch > 0 && now.image().names().actors.find(actor) == 0) {
+                Author author = Author.derive(peer.key().bytes(), peer.storeId().bytes(), epoch);
+                if (epoch > 0 && !present.contains(Author.prefixOf(author.name()))) {
                     break;
                 }
-                rows.add(row(actor, peer.key(), false));
+                rows.add(row(author, peer.key(), false));
             }
         }
         return rows;
     }
 
-    private static Value.Struct row(Actor actor, PeerKey peer, boolean isLocal) {
+    private static Set<Actor> prefixes(Dictionary<Actor> actors) {
+        Set<Actor> prefixes = new TreeSet<>();
+        for (int number = actors.size(); number > 0; number--) {
+            prefixes.add(Author.prefixOf(actors.name(number)));
+        }
+        return prefixes;
+    }
+
+    private static Value.Struct row(Author author, PeerKey peer, boolean isLocal) {
         return Value.Struct.builder()
-                .put("_id", Value.of(actor.toString()))
+                .put("_id", Value.of(Author.prefixOf(author.name()).toString()))
                 .put("peerKey", Value.of(peer.toString()))
                 .put("isLocal", Value.of(isLocal))
                 .build();

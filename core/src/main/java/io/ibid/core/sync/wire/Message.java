@@ -85,6 +85,8 @@ public sealed interface Message {
         public static final long RENEWALS = 262_144;
         /** The peer has the channel of losses. */
         public static final long LOSSES = 1_048_576;
+        /** Each opening of the peer's store writes under actors of its own, so both histories survive if it is rolled back. */
+        public static final long OPENING_ACTORS = 524_288;
 
         public static final int PEER_KEY_BYTES = 33;
         public static final int NONCE_BYTES = 16;
@@ -274,7 +276,12 @@ public sealed interface Message {
             /** The sender may have lost track of documents that are set aside. */
             REFUSALS,
             /** The receiver's permissions have changed. */
-            FILTER
+            FILTER;
+
+            /** Whether the receiver has seen commits that the sender does not have, which means that the sender was restored or copied. */
+            public boolean provesRestore() {
+                return this == CHAIN || this == AHEAD;
+            }
         }
     }
 

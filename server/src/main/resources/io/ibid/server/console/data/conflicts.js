@@ -30,10 +30,13 @@ async function loadKnownAuthors(authors, signal) {
   return { names, nodes };
 }
 
+/** Releases up to 0.3.0 report an author with its last four bytes, which later ones show as zeros. */
+const withoutOpening = (author) => String(author).slice(0, 24).padEnd(32, '0');
+
 /** Only a device behind a relay knows which authors it is, so it is asked. */
 async function askRelayedAuthors(nodes, signal) {
   const { result } = await request('api/v5/sync/remote_execute', { body: { statement: ASK_RELAYED }, signal, isRead: true });
-  return new Map(result.flatMap(({ peer, items }) => items.map((item) => [item?._id, nodes.get(peer)?.name])));
+  return new Map(result.flatMap(({ peer, items }) => items.map((item) => [withoutOpening(item?._id), nodes.get(peer)?.name])));
 }
 
 /** Returns the function that names an author. Where a request fails, the author's id has to do. */

@@ -1,0 +1,141 @@
+package io.ibid.core.crdt;
+
+import io.ibid.core.threshold.Ablation;
+import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.value.Sha256;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * The name under which a store writes a document. Each opening of the store writes under an {@link Actor} of its own, which consists of
+ * the author's first 12 bytes and the opening's random id. Immutable.
+ *
+ * <p>An entry of a version vector means "all events of this actor up to this time". So an actor may write a document only while its copy
+ * has all events that the actor has ever issued on that document; otherwise other replicas would drop the missing ones. A store can lose
+ * its own events in two ways:
+ *
+ * <ul>
+ *   <li><b>It discards them</b>, by an eviction or by purging a tombstone. The store knows that, leaves a stub, and continues under the
+ *       author's {@link #successor}.
+ *   <li><b>It is rolled back</b>, or copied. The store cannot know that, so an opening does not continue the actor of an earlier one
+ *       ({@link #actorFor}).
+ * </ul>
+ *
+ * <p>See docs/internals/decisions/rollbacks.md.
+ *
+ * @param name 16 bytes. Releases up to 0.3.0 use the name itself as their actor
+ */
+public record Author(Actor name) {
+    private static final long OPENING_BITS = 0xffff_ffffL;
+
+    /** The author of a device's store in one epoch: different whenever one of the three is. */
+    public static Author derive(byte[] devicePublicKey, byte[] storeId, long epoch) {
+        MessageDigest digest = Sha256.digest();
+        digest.update(devicePublicKey);
+        digest.update(storeId);
+        digest.update(ByteBuffer.allocate(Long.BYTES).putLong(epoch).array());
+        return new Author(Actor.ofHash(digest.digest()));
+    }
+
+    /** The author that takes over a document of which this one has discarded events. */
+    public Author successor() {
+        return new Author(Actor.ofHash(Sha256.digest().digest(name.bytes())));
+    }
+
+    /** Recognizes the actors of a device's store: those of its first epochs, each with so many successors. */
+    public static Predicate<Actor> actorsOf(byte[] devicePublicKey, byte[] storeId, long epochs, int successors) {
+        Set<Actor> prefixes = new TreeSet<>();
+        for (long epoch = 0; epoch < epochs; epoch++) {
+            Author author = derive(devicePublicKey, storeId, epoch);
+            for (int i = 0; i <= successors; i++, author = author.successor()) {
+                prefixes.add(prefixOf(author.name));
+            }
+        }
+        return actor -> prefixes.contains(prefixOf(actor));
+    }
+
+    /** The bytes that an actor shares with all other actors of its author, padded with zeros. */
+    public static Actor prefixOf(Actor actor) {
+        return new Actor(actor.high(), actor.low() & ~OPENING_BITS);
+    }
+
+    /** This author's actor in one opening of its store. */
+    public Actor actor(int opening) {
+        return Ablation.ONEACTOR.isOn()
+                ? name
+                : new Actor(name.high(), name.low() & ~OPENING_BITS | opening & OPENING_BITS);
+    }
+
+    public boolean owns(Actor actor) {
+        return actor.high() == name.high() && ((actor.low() ^ name.low()) & ~OPENING_BITS) == 0;
+    }
+
+    /**
+     * The actor under which an opening writes a document that has all events of this author.
+     *
+     * <p>Every actor stays in the version vector for good. So a document that has its share of this author's actors gets no further one,
+     * and each opening draws one of them. Two histories of a store then collide only if they draw the same.
+     */
+    public Actor actorFor(VersionVector document, int opening) {
+        Actor own = actor(opening);
+        if (document.indexOf(own) >= 0) {
+            return own;
+        }
+        int first = firstIndex(document);
+        int count = endIndex(document, first) - first;
+        return StoreThreshold.OWN_ACTORS_TIMES_ALL.isReachedBy((long) count * document.size())
+                ? document.actor(first + (int) ((opening & OPENING_BITS) % count))
+                : own;
+    }
+
+    /**
+     * The time of the last event that this store has written in the document as this author; 0 for none. A version with that event has all
+     * earlier ones. The opening's own event goes first, because a later one can only be from a copy of the store.
+     */
+    public long lastEvent(VersionVector document, int opening) {
+        long last = document.get(actor(opening));
+        if (last != 0) {
+            return last;
+        }
+        for (int first = firstIndex(document), end = endIndex(document, first); first < end; first++) {
+            last = HybridClock.max(last, document.hlc(first));
+        }
+        return last;
+    }
+
+    /** Whether the document has the event that {@link #lastEvent} has returned for another version of it; true for 0. */
+    public boolean hasEvent(VersionVector document, long hlc) {
+        for (int first = firstIndex(document), end = endIndex(document, first); first < end; first++) {
+            if (document.hlc(first) == hlc) {
+                return true;
+            }
+        }
+        return hlc == 0;
+    }
+
+    /**
+     * Whether the document lacks events that this author has discarded, so that only its successor may write it.
+     *
+     * @param discardedHlc the {@link #lastEvent} of the discarded version; 0 for none
+     */
+    public boolean needsSuccessor(VersionVector document, long discardedHlc) {
+        return !hasEvent(document, discardedHlc) && !Ablation.AMNESIA.isOn();
+    }
+
+    /** A version vector is sorted, so the actors of one author stand together. */
+    private int firstIndex(VersionVector document) {
+        int index = document.indexOf(prefixOf(name));
+        return index < 0 ? -index - 1 : index;
+    }
+
+    private int endIndex(VersionVector document, int first) {
+        int end = first;
+        while (end < document.size() && owns(document.actor(end))) {
+            end++;
+        }
+        return end;
+    }
+}

@@ -1,0 +1,91 @@
+package io.ibid.core.crdt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.HashSet;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class AuthorTest {
+    private static final byte[] STORE = new byte[16];
+    private static final Author AUTHOR = device(1);
+
+    private static Author device(int number) {
+        return Author.derive(new byte[] {(byte) number}, STORE, 0);
+    }
+
+    @Test
+    void every_device_store_and_epoch_has_its_own_author() {
+        byte[] otherStore = new byte[16];
+        otherStore[15] = 1;
+        assertThat(AUTHOR)
+                .isEqualTo(device(1))
+                .isNotIn(
+                        device(2),
+                        Author.derive(new byte[] {1}, STORE, 1),
+                        Author.derive(new byte[] {1}, otherStore, 0));
+        assertThat(AUTHOR.actor(-1).isInitial()).isFalse();
+    }
+
+    @Test
+    void the_actors_of_all_openings_and_that_of_earlier_releases_are_recognized() {
+        assertThat(Author.actorsOf(new byte[] {1}, STORE, 1, 1))
+                .accepts(
+                        AUTHOR.name(),
+                        AUTHOR.actor(0),
+                        AUTHOR.actor(-1),
+                        AUTHOR.successor().actor(7))
+                .rejects(device(2).actor(0), AUTHOR.successor().successor().actor(7));
+    }
+
+    @Test
+    void an_author_needs_a_successor_until_its_last_event_is_back() {
+        VersionVector first = VersionVector.of(AUTHOR.actor(2), 10);
+        VersionVector both = first.with(new Dot(20, AUTHOR.actor(1)));
+        long last = AUTHOR.lastEvent(both, 3);
+
+        assertThat(last).isEqualTo(20);
+        assertThat(AUTHOR.needsSuccessor(VersionVector.EMPTY, last)).isTrue();
+        assertThat(AUTHOR.needsSuccessor(first, last)).isTrue();
+        assertThat(AUTHOR.needsSuccessor(both, last)).isFalse();
+        assertThat(AUTHOR.needsSuccessor(VersionVector.EMPTY, 0)).isFalse();
+        assertThat(device(2).lastEvent(both, 1)).isZero();
+    }
+
+    @Test
+    void a_later_event_of_a_copy_does_not_stand_for_the_openings_own() {
+        VersionVector ofCopy = VersionVector.of(AUTHOR.actor(2), 20);
+        VersionVector both = ofCopy.with(new Dot(10, AUTHOR.actor(1)));
+
+        assertThat(AUTHOR.needsSuccessor(ofCopy, AUTHOR.lastEvent(both, 1))).isTrue();
+    }
+
+    @Test
+    void a_sole_writer_adds_128_actors_and_then_draws_among_all_of_them() {
+        VersionVector document = afterOpenings(1, 300);
+        Set<Actor> drawn = new HashSet<>();
+        for (int opening = 1_000; opening < 1_128; opening++) {
+            drawn.add(AUTHOR.actorFor(document, opening));
+        }
+
+        assertThat(document.size()).isEqualTo(128);
+        assertThat(drawn).hasSize(128).allMatch(actor -> document.get(actor) != 0);
+        assertThat(device(2).actorFor(document, 5)).isEqualTo(device(2).actor(5));
+    }
+
+    @Test
+    void ten_writers_add_about_forty_actors_each() {
+        assertThat(afterOpenings(10, 300).size()).isBetween(400, 410);
+    }
+
+    private static VersionVector afterOpenings(int writers, int openings) {
+        VersionVector document = VersionVector.EMPTY;
+        for (int opening = 0; opening < openings; opening++) {
+            for (int writer = 1; writer <= writers; writer++) {
+                document = document.with(
+                        new Dot(document.maxHlc() + 1, device(writer).actorFor(document, opening)));
+            }
+        }
+        return document;
+    }
+}
