@@ -104,8 +104,7 @@ final class FlowControl {
         // One credit window is too little to blame, and behind a pending CUT the sender waits for us.
         boolean isHogging = quota.isFull() && staged > config.creditBytes() && !unit.hasPendingCut();
         hoggingSinceMs = isHogging ? Math.min(hoggingSinceMs, nowMs) : NOT_HOGGING;
-        return staged > config.stagingBytesMax()
-                || (isHogging && SyncThreshold.STAGING_FULL_MS.isReachedBy(nowMs - hoggingSinceMs));
+        return staged > config.stagingBytesMax() || (isHogging && quota.mustGiveWay(hoggingSinceMs, nowMs));
     }
 
     /** The sender breaks no rule: it cannot know this peer's setting. */

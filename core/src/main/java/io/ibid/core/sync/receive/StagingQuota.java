@@ -1,5 +1,6 @@
 package io.ibid.core.sync.receive;
 
+import io.ibid.core.threshold.SyncThreshold;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,6 +13,9 @@ final class StagingQuota {
 
     /** The session whose backfills continue above the half. */
     private @Nullable Object priority;
+
+    /** When a session last had to give way, on the monotonic clock. */
+    private long gaveWayMs = Long.MIN_VALUE;
 
     StagingQuota(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -39,6 +43,16 @@ final class StagingQuota {
         }
         priority = priority == null ? session : priority;
         return priority.equals(session) && !isFull();
+    }
+
+    /**
+     * Whether a session that has kept the quota full since this time must end. The wait then begins again for all others: the space is freed
+     * a moment later, and if they all ended together, none would ever finish its unit.
+     */
+    boolean mustGiveWay(long sinceMs, long nowMs) {
+        boolean isDue = SyncThreshold.STAGING_FULL_MS.isReachedBy(nowMs - Math.max(sinceMs, gaveWayMs));
+        gaveWayMs = isDue ? nowMs : gaveWayMs;
+        return isDue;
     }
 
     /** The session has no backfill any more. */
