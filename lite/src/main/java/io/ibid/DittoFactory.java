@@ -8,6 +8,7 @@ import io.ibid.peer.platform.Host;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.OpenDatabase;
 import io.ibid.peer.runtime.folder.DatabaseDeletion;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.KeyChange;
 import io.ibid.peer.sdk.PlainValues;
@@ -59,11 +60,11 @@ public final class DittoFactory {
 
     /**
      * Deletes the local database that {@link #create} would open: its documents, including unsynced changes, its attachments, logs, logins
-     * and device key. It needs no encryption key. Other peers keep their copies. Files of the application in the same directory stay; an empty directory is removed.
+     * and device key. It needs no encryption key and no free space, and also deletes a database that cannot be opened. Other peers keep their copies. Files of the application in the same directory stay; an empty directory is removed.
      * Does nothing if there is no such database. If a crash interrupts the deletion, the next open or deletion completes it.
      *
      * @throws DittoException {@code store/persistence-directory-locked} while the database is open, {@code store/backend} if the directory holds
-     *     another database or cannot be changed, {@code store/format} if it holds a store of another format
+     *     another database or cannot be changed, {@code store/format} if it holds the store of another SDK
      */
     public static void deleteStore(DittoConfig config) {
         Objects.requireNonNull(config, "config");
@@ -150,7 +151,7 @@ public final class DittoFactory {
     private static DatabaseOptions options(DittoConfig config) {
         String databaseId = DatabaseOptions.peer(null, config.getDatabaseId()).databaseId();
         File given = config.getPersistenceDirectory();
-        File directory = given == null ? new File("ditto-" + databaseId) : given;
+        File directory = given == null ? new File(DatabaseDirectory.APP_PREFIX + databaseId) : given;
         if (!directory.isAbsolute()) {
             File root = Host.current().rootDirectory();
             if (root == null) {

@@ -2,6 +2,9 @@ package io.ibid.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.Ditto;
+import io.ibid.DittoConfig;
+import io.ibid.DittoFactory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.RandomAccessFile;
@@ -11,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,10 +26,14 @@ class FolderCommandsTest {
     private Path folder;
 
     private Ended run(String... arguments) {
+        return runIn(folder.resolve("data"), arguments);
+    }
+
+    private static Ended runIn(Path data, String... arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
         List<String> all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--data", folder.resolve("data").toString()));
+        all.addAll(List.of("--data", data.toString()));
         int code = Main.run(new PrintWriter(out), new PrintWriter(err), all.toArray(String[]::new));
         return new Ended(code, out.toString(), err.toString());
     }
@@ -48,6 +56,37 @@ class FolderCommandsTest {
         assertThat(run("dql", "--format", "json", "SELECT * FROM cars", "--database", "two"))
                 .isEqualTo(ended(0, "", ""));
         assertThat(folder.resolve("data").resolve("one")).isDirectory();
+    }
+
+    @Test
+    @Tag("slow")
+    void the_commands_accept_the_persistence_directory_of_an_app() throws IOException {
+        Path app = folder.resolve("ditto-shop");
+        DittoConfig config =
+                new DittoConfig.Builder("shop").persistenceDirectory(app).build();
+        try (Ditto ditto = DittoFactory.create(config)) {
+            ditto.store.execute("INSERT INTO cars DOCUMENTS ({'_id': 'red'})").close();
+        }
+        Files.delete(app.resolve("ibid_format"));
+        assertThat(runIn(app, "check", "--salvage").out()).contains("the database shop", "is whole");
+        assertThat(runIn(app, "dql", "SELECT * FROM cars").out()).contains("red");
+        assertThat(runIn(folder, "dql", "SELECT * FROM cars", "--database", "shop")
+                        .out())
+                .contains("red");
+        assertThat(runIn(folder, "check", "--database", "ditto-shop").code()).isZero();
+        assertThat(runIn(app, "dql", "SELECT * FROM cars", "--database", "other")
+                        .err())
+                .contains("holds the database \"shop\", not \"other\"");
+        assertThat(app).isDirectoryNotContaining("glob:**/{demo,shop,other}");
+
+        String backup = folder.resolve("backup").toString();
+        assertThat(runIn(app, "backup", backup).out()).startsWith("backed up shop");
+        assertThat(runIn(app, "restore", backup).err()).contains(app + " already exists", "move it away");
+        Files.move(app, folder.resolve("away"));
+        assertThat(runIn(app, "restore", backup).code()).isZero();
+        try (Ditto ditto = DittoFactory.create(config)) {
+            assertThat(ditto.store.execute("SELECT * FROM cars").getItems()).hasSize(1);
+        }
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.ibid.peer.runtime.backup.BackupFile;
 import io.ibid.peer.runtime.backup.BackupSource;
 import io.ibid.peer.runtime.backup.BackupWriter;
 import io.ibid.peer.runtime.backup.Manifest;
+import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.ReplicaFolder;
 import io.ibid.server.database.DatabaseCatalog;
 import io.ibid.transfer.message.CommandFailure;
@@ -59,7 +60,8 @@ public final class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "A local data folder. No other process may have its databases open.")
+            description =
+                    "A local data folder, or an app's persistence directory. No other process may have its databases open.")
     private @Nullable String data;
 
     @Option(
@@ -155,8 +157,8 @@ public final class BackupCommand implements Callable<Integer> {
         }
         List<BackupSource> sources = new ArrayList<>();
         try {
-            for (String id : databasesIn(data)) {
-                sources.add(BackupSource.ofFolder(encryption.forFolder(DataFolder.of(data, id), id)));
+            for (DataFolder.Found found : databasesIn(data)) {
+                sources.add(BackupSource.ofFolder(encryption.forFolder(found.folder(), found.databaseId())));
             }
             if (database == null) {
                 listReplicas(data, sources);
@@ -170,23 +172,29 @@ public final class BackupCommand implements Callable<Integer> {
     /** The folders of a cluster's server do not say which database is the main one, so each lists the others. */
     private static void listReplicas(String dataFolder, List<BackupSource> sources) {
         List<BackupSource> replicas = sources.stream()
-                .filter(source -> ReplicaFolder.marker(DataFolder.of(dataFolder, source.databaseId())) != null)
+                .filter(source -> ReplicaFolder.marker(
+                                DataFolder.find(dataFolder, source.databaseId()).folder())
+                        != null)
                 .toList();
         replicas.forEach(replica -> DatabaseCatalog.listInBackup(replica, replicas));
     }
 
-    private List<String> databasesIn(String dataFolder) {
-        try (Stream<Path> folders =
-                database == null ? Files.list(Path.of(dataFolder)) : Stream.of(DataFolder.of(dataFolder, database))) {
-            List<String> ids = folders.filter(DataFolder::isDatabase)
-                    .map(folder -> folder.getFileName().toString())
-                    .sorted()
+    private List<DataFolder.Found> databasesIn(String dataFolder) {
+        DataFolder.Found named = DataFolder.findAlsoOfApp(dataFolder, database);
+        boolean isOne = database != null || DataFolder.isDatabase(Path.of(dataFolder));
+        try (Stream<DataFolder.Found> folders = isOne
+                ? Stream.of(named)
+                : Files.list(Path.of(dataFolder))
+                        .sorted()
+                        .filter(DatabaseDirectory::hasStore)
+                        .map(folder -> DataFolder.find(dataFolder, String.valueOf(folder.getFileName())))) {
+            List<DataFolder.Found> databases = folders.filter(found -> DatabaseDirectory.hasStore(found.folder()))
                     .toList();
-            if (ids.isEmpty()) {
+            if (databases.isEmpty()) {
                 throw CommandFailure.failure(
                         "there is no database " + (database == null ? "" : database + " ") + "in " + dataFolder);
             }
-            return ids;
+            return databases;
         } catch (IOException e) {
             throw CommandFailure.failure("cannot read " + dataFolder + ": " + FileErrors.reason(e));
         }

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -36,15 +37,18 @@ import picocli.CommandLine.Spec;
         footerHeading = "%nExample:%n",
         footer = {"  ./ibid check --data ./phone", "  ./ibid check --data ./phone --salvage"})
 public final class CheckCommand implements Callable<Integer> {
-    @Option(names = "--data", required = true, paramLabel = "DIR", description = "The data folder.")
+    @Option(
+            names = "--data",
+            required = true,
+            paramLabel = "DIR",
+            description = "The data folder, or an app's persistence directory.")
     private String data;
 
     @Option(
             names = "--database",
             paramLabel = "ID",
-            defaultValue = DataFolder.DATABASE,
             description = "The database id, which is also its folder in DIR. Default: demo.")
-    private String databaseId;
+    private @Nullable String database;
 
     @Mixin
     private FormatOption format = new FormatOption();
@@ -64,7 +68,9 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Path folder = DataFolder.of(data, databaseId);
+        DataFolder.Found found = DataFolder.findAlsoOfApp(data, database);
+        Path folder = found.folder();
+        String databaseId = found.databaseId();
         if (!Files.isDirectory(folder)) {
             throw CommandFailure.failure("there is no database " + databaseId + " in " + data);
         }

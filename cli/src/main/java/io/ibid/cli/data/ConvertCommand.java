@@ -8,7 +8,6 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.encryption.EncryptionKey;
 import io.ibid.peer.runtime.folder.Conversion;
-import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.KeyChange;
 import io.ibid.peer.runtime.folder.RestoreStaging;
@@ -98,7 +97,7 @@ public final class ConvertCommand implements Callable<Integer> {
                     unfinished + " holds an unfinished restore, which would not get the key; complete or delete it");
         }
         for (Path folder : folders) {
-            String id = DatabaseDirectory.databaseIdOf(folder);
+            String id = DataFolder.idOf(folder);
             try {
                 convert(encryption.forFolder(folder, id), wanted, newKey);
             } finally {
@@ -159,10 +158,8 @@ public final class ConvertCommand implements Callable<Integer> {
     }
 
     private boolean isChosen(Path folder) {
-        String id = DatabaseDirectory.databaseIdOf(folder);
-        return !id.isEmpty()
-                && (databaseId == null
-                        || DataFolder.of(data.toString(), databaseId).endsWith(id));
+        return DataFolder.isDatabase(folder)
+                && (databaseId == null || DataFolder.checked(databaseId).equals(DataFolder.idOf(folder)));
     }
 
     private void report(String id, KeyChange.Outcome outcome) {

@@ -1,5 +1,6 @@
 package io.ibid.cli.data;
 
+import io.ibid.cli.options.DataFolder;
 import io.ibid.cli.options.EncryptionOption;
 import io.ibid.cli.terminal.Console;
 import io.ibid.core.error.IbidException;
@@ -44,7 +45,8 @@ public final class RestoreCommand implements Callable<Integer> {
             names = "--data",
             required = true,
             paramLabel = "DIR",
-            description = "The data folder; it is created if necessary. The restored files get its owner.")
+            description =
+                    "The data folder, or an app's persistence directory ditto-ID; it is created if necessary. The restored files get its owner.")
     private Path data;
 
     @Option(
@@ -85,7 +87,9 @@ public final class RestoreCommand implements Callable<Integer> {
             backup.manifest()
                     .databaseIds()
                     .forEach(id -> FolderOwner.give(
-                            data.resolve(id), data, spec.commandLine().getErr()));
+                            DataFolder.find(data.toString(), id).folder(),
+                            ownerModel(),
+                            spec.commandLine().getErr()));
             report(backup.manifest(), notes);
             return 0;
         } catch (IbidException e) {
@@ -93,6 +97,11 @@ public final class RestoreCommand implements Callable<Integer> {
         } catch (IOException e) {
             throw failure(FileErrors.reason(e));
         }
+    }
+
+    /** A persistence directory is itself new, so the folder above it tells the owner. */
+    private Path ownerModel() {
+        return DataFolder.isDatabase(data) ? data.resolve("..") : data;
     }
 
     private void report(Manifest manifest, List<String> notes) {

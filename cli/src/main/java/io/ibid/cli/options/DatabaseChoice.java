@@ -20,7 +20,8 @@ public final class DatabaseChoice {
     @Option(
             names = "--data",
             paramLabel = "DIR",
-            description = "A local data folder. No other process may have the database open.")
+            description =
+                    "A local data folder, or an app's persistence directory. No other process may have the database open.")
     private @Nullable String data;
 
     @Mixin
@@ -37,8 +38,10 @@ public final class DatabaseChoice {
 
     /** Opens what the options name, and creates a database in a folder that has none; the caller closes it. */
     public StatementClient open() {
-        Path folder = folder();
-        return folder == null ? http() : new LocalStatementClient(local(folder));
+        DataFolder.Found found = find();
+        return found == null
+                ? http()
+                : new LocalStatementClient(OpenDatabase.open(encryption.forFolder(found.folder(), found.databaseId())));
     }
 
     /** Checks the options now, and opens the database when it is first asked for. */
@@ -99,6 +102,11 @@ public final class DatabaseChoice {
 
     /** The folder of the database, null when the options name a URL. */
     private @Nullable Path folder() {
+        DataFolder.Found found = find();
+        return found == null ? null : found.folder();
+    }
+
+    private DataFolder.@Nullable Found find() {
         if (data == null && !server.hasUrl()) {
             throw CommandFailure.usage("name a database with --data DIR or with --url URL");
         }
@@ -113,16 +121,11 @@ public final class DatabaseChoice {
             throw CommandFailure.usage("--data and --url cannot be used together");
         }
         server.requireNoClientOptions();
-        return DataFolder.of(data, database == null ? DataFolder.DATABASE : database);
+        return DataFolder.findAlsoOfApp(data, database);
     }
 
     public boolean isEncrypted() {
         return encryption.isGiven();
-    }
-
-    private OpenDatabase local(Path folder) {
-        return OpenDatabase.open(
-                encryption.forFolder(folder, folder.getFileName().toString()));
     }
 
     /** A client for the routes of the server or peer at the URL, which the caller closes; null if the options name a folder. */

@@ -34,10 +34,9 @@ final class ServingOptions {
     @Option(
             names = "--database",
             paramLabel = "ID",
-            defaultValue = DataFolder.DATABASE,
             description =
                     "The id of the database, which is a folder of that name in DIR. Remote peers must use the same id. Default: demo.")
-    private String databaseId;
+    private @Nullable String databaseId;
 
     /** {@code IBID_API_KEY} is left to the client commands: it may hold a key with fewer rights, or that of another server. */
     @Option(
@@ -115,10 +114,10 @@ final class ServingOptions {
 
     /** The database's own folder. */
     Path folder() {
-        return DataFolder.of(data, databaseId);
+        return DataFolder.find(data, databaseId).folder();
     }
 
     String databaseId() {
-        return databaseId;
+        return DataFolder.find(data, databaseId).databaseId();
     }
 }

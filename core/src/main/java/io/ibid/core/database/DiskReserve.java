@@ -19,7 +19,7 @@ public final class DiskReserve {
     private static final long RESUME_BYTES = 128 << 10;
 
     /** With this much free space, writes are not checked for {@link #UNCHECKED_MS}. */
-    private static final long PLENTY_BYTES = 1 << 30;
+    public static final long PLENTY_BYTES = 1 << 30;
 
     private static final long UNCHECKED_MS = 1_000;
 
@@ -50,7 +50,7 @@ public final class DiskReserve {
         }
     }
 
-    private record MeasuredDisk(LongSupplier freeBytes, LongSupplier storeBytes) implements Disk {
+    private record MeasuredDisk(LongSupplier freeBytes, LongSupplier storeBytes, Runnable release) implements Disk {
         @Override
         public boolean fits(long bytes) {
             long leftBytes = freeBytes.getAsLong() - bytes;
@@ -65,7 +65,7 @@ public final class DiskReserve {
 
     private final String databaseId;
     private final Clock clock;
-    private volatile Disk disk = new MeasuredDisk(() -> Long.MAX_VALUE, () -> 0);
+    private volatile Disk disk = new MeasuredDisk(() -> Long.MAX_VALUE, () -> 0, () -> {});
     private long nextCheckMs = Long.MIN_VALUE;
 
     DiskReserve(String databaseId, Clock clock) {
@@ -75,7 +75,19 @@ public final class DiskReserve {
 
     /** Without this call there is no reserve. */
     public void watch(LongSupplier freeBytes, LongSupplier storeBytes) {
-        disk = new MeasuredDisk(freeBytes, storeBytes);
+        watch(freeBytes, storeBytes, () -> {});
+    }
+
+    /** @param release frees space that is held in a file, and so is missing from {@code freeBytes} */
+    public void watch(LongSupplier freeBytes, LongSupplier storeBytes, Runnable release) {
+        disk = new MeasuredDisk(freeBytes, storeBytes, release);
+    }
+
+    /** Before a write that may be a removal. */
+    void releaseIfReached() {
+        if (disk instanceof MeasuredDisk measured && !measured.fits(RESUME_BYTES)) {
+            measured.release().run();
+        }
     }
 
     /** For a platform that cannot tell its free space, and allocates the reserve instead. */
@@ -115,6 +127,9 @@ public final class DiskReserve {
             Reached reached = new Reached(databaseId);
             readOnly.enterReserve(reached);
             throw reached;
+        }
+        if (bytes == 0 && (isStatement || change instanceof Change.Local) && !change.equals(Change.NOTHING)) {
+            releaseIfReached();
         }
     }
 

@@ -158,6 +158,9 @@ public final class WritePath implements Writer {
             Write write = next;
             // Finishing a write moves the head, against which a caller may have decided its transaction already.
             if (readOnly.isTemporary() && (write instanceof BackgroundWrite || !store.hasUnfinishedWrite())) {
+                if (!(write instanceof BackgroundWrite) && !readOnly.admitsRemovals()) {
+                    reserve.releaseIfReached(); // a failed storage rejects even a removal until it has space
+                }
                 tryToRecover(handoff);
             }
             Outcome outcome = perform(write);

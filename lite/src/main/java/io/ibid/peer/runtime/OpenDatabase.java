@@ -31,6 +31,7 @@ import io.ibid.peer.runtime.folder.DatabaseDirectory;
 import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.Leadership;
 import io.ibid.peer.runtime.folder.LoginFile;
+import io.ibid.peer.runtime.folder.ReserveFile;
 import io.ibid.peer.runtime.remote.ReachablePeers;
 import io.ibid.peer.runtime.remote.RemoteQueryClient;
 import io.ibid.peer.runtime.remote.RemoteQueryExecutor;
@@ -143,10 +144,10 @@ public final class OpenDatabase implements AutoCloseable {
             stopThreads();
             throw e;
         }
+        keepReserve();
         if (options.server()) {
             loadStoredSettings();
         } else {
-            database.writer().reserve().watch(() -> FreeSpace.of(directory.path()), directory.durable()::sizeBytes);
             threads.timers().followPowerProfile(() -> parameters().isInBackground());
         }
         DeviceLogs logs = new DeviceLogs(this, options.server());
@@ -221,6 +222,22 @@ public final class OpenDatabase implements AutoCloseable {
                 directory.path().resolve("ditto_system_info/neighbours.json"),
                 directory.cipher(),
                 MdnsDiscovery::start);
+    }
+
+    /** A server's reserve is only for its next opening. */
+    private void keepReserve() {
+        ReserveFile file = directory.reserve();
+        if (file != null) {
+            file.refill();
+        }
+        if (!options.server()) {
+            database.writer()
+                    .reserve()
+                    .watch(
+                            file == null ? () -> FreeSpace.of(directory.path()) : file::refill,
+                            directory.durable()::sizeBytes,
+                            file == null ? () -> {} : file::release);
+        }
     }
 
     private void loadStoredSettings() {

@@ -44,8 +44,9 @@ final class JournalledWrites implements Writes, Journal.Home {
     /** Written since the size of the journal's file was last checked. That check waits for a concurrent write to the file. */
     private long uncheckedBytes;
 
-    /** The position of the last checkpoint. */
-    private long checkpointed;
+    /** The position of the last checkpoint; negative while the journal still has the entries of an earlier process. */
+    private long checkpointed = -1;
+
     /** What RocksDB's files held when the manifest's length was noted last. */
     private volatile long marked = -1;
 
@@ -65,10 +66,11 @@ final class JournalledWrites implements Writes, Journal.Home {
         this.fileBytes = settings.journalFileBytes;
         this.journal = new Journal(folder, settings.journalFileBytes, this);
         try {
-            if (!journal.recover(this::apply)) {
-                settleAll();
+            if (journal.recover(this::apply)) {
+                checkpointed = journal.next();
+            } else if (Flushes.haveRoom(directory, database)) { // on a full disk the store still opens for reading
+                checkpoint();
             }
-            checkpointed = journal.next();
         } catch (IOException | RuntimeException cause) {
             close();
             throw cause;
@@ -78,9 +80,20 @@ final class JournalledWrites implements Writes, Journal.Home {
     /** For one thread at a time, or else the journal and RocksDB would disagree about the order. */
     @Override
     public synchronized void write(byte[] batch) throws IOException {
+        settleRecovered();
         syncIfOversized();
         journal.append(batch, position -> apply(batch, position));
         uncheckedBytes += batch.length;
+    }
+
+    private synchronized void settleRecovered() throws IOException {
+        if (checkpointed < 0) {
+            if (!Flushes.haveRoom(directory, database)) {
+                throw new IOException(
+                        "no space left for the SST file that must replace the journal of an earlier process");
+            }
+            checkpoint();
+        }
     }
 
     /** Back-pressure: a writer that stays ahead of all syncs waits for one, so that the journal can begin its next file. */
@@ -107,6 +120,7 @@ final class JournalledWrites implements Writes, Journal.Home {
 
     @Override
     public void resume() throws IOException {
+        settleRecovered();
         sync();
         journal.reserve(RESUME_BYTES);
     }

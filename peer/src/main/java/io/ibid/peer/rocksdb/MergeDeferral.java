@@ -26,8 +26,19 @@ final class MergeDeferral {
     /** Whether RocksDB's compactions are off. Only the thread changes it. */
     private volatile boolean isPaused;
 
-    /** @param thread runs one task at a time; changing an option waits for the disk */
-    MergeDeferral(Path directory, RocksDB database, Executor thread) {
+    /**
+     * Whether the store was opened on a full disk, which has not recovered. After one compaction has failed for lack of space, RocksDB would refuse
+     * even that which frees it.
+     */
+    private volatile boolean lacksSpace;
+
+    /**
+     * @param thread runs one task at a time; changing an option waits for the disk
+     * @param isPaused whether RocksDB was opened without compactions, for lack of space
+     */
+    MergeDeferral(Path directory, RocksDB database, Executor thread, boolean isPaused) {
+        this.isPaused = isPaused;
+        this.lacksSpace = isPaused;
         this.directory = directory;
         this.database = database;
         this.thread = thread;
@@ -50,10 +61,14 @@ final class MergeDeferral {
 
     private boolean shouldPause() {
         try {
-            return isDeferred
-                    && FreeSpace.of(directory) / 2 > database.getLongProperty("rocksdb.live-sst-files-size")
-                    && !DiskThreshold.DEFERRED_MERGE_FILES.isReachedBy(
-                            Long.parseLong(database.getProperty("rocksdb.num-files-at-level0")));
+            if (lacksSpace) {
+                lacksSpace = FreeSpace.of(directory) < database.getLongProperty("rocksdb.live-sst-files-size");
+            }
+            return lacksSpace
+                    || (isDeferred
+                            && FreeSpace.of(directory) / 2 > database.getLongProperty("rocksdb.live-sst-files-size")
+                            && !DiskThreshold.DEFERRED_MERGE_FILES.isReachedBy(
+                                    Long.parseLong(database.getProperty("rocksdb.num-files-at-level0"))));
         } catch (RocksDBException cause) {
             throw Failures.of(directory, "read", cause);
         }

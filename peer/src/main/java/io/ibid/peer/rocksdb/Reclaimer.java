@@ -3,6 +3,7 @@ package io.ibid.peer.rocksdb;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.platform.Threads;
 import java.nio.file.Path;
 import java.util.List;
@@ -167,7 +168,8 @@ final class Reclaimer implements AutoCloseable {
         checkpoint.run();
         for (DeadData.Span span : spans) {
             // A compaction that fills the disk would make RocksDB refuse all writes.
-            long neededBytes = span.bytes() - span.deadBytes() + 2 * tableFileBytes;
+            long liveBytes = span.bytes() - span.deadBytes();
+            long neededBytes = liveBytes + Math.min(2 * tableFileBytes, span.bytes() / 8);
             if (directory.toFile().getUsableSpace() < neededBytes) {
                 LOG.warn(
                         "Cannot reclaim disk space in the store {}: compaction needs {} free bytes",
@@ -180,8 +182,9 @@ final class Reclaimer implements AutoCloseable {
         return true;
     }
 
-    private static boolean isWorthReclaiming(long bytes) {
-        return DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(bytes);
+    /** On a nearly full disk even a little is. */
+    private boolean isWorthReclaiming(long bytes) {
+        return DiskThreshold.RECLAIM_MIN_BYTES.isReachedBy(bytes) || bytes > FreeSpace.of(directory) / 2;
     }
 
     private long storeBytes() {

@@ -12,7 +12,9 @@ import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.FilesLostException;
+import io.ibid.peer.disk.FreeSpace;
 import io.ibid.peer.engine.Profile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -100,6 +102,7 @@ public final class RocksStorage implements Storage {
             throw Failures.of(this.directory, "open", cause);
         }
         settings = new Settings(profile);
+        makeRoomToOpen();
         try {
             database = RocksDB.open(settings.options, pinned.path().toString());
         } catch (RocksDBException cause) {
@@ -126,10 +129,26 @@ public final class RocksStorage implements Storage {
         }
         reclaimer = new Reclaimer(this.directory, database, settings, writes::journalBytes, this::checkpoint);
         reclaimer.opened();
-        merges = new MergeDeferral(this.directory, database, reclaimer::execute);
+        merges = new MergeDeferral(
+                this.directory, database, reclaimer::execute, settings.options.disableAutoCompactions());
 
         eraser = new Eraser(this.directory, database, this::checkpoint);
         eraser.opened();
+    }
+
+    /** RocksDB writes a manifest, its options and its log at each opening. It never reads the old options and logs. */
+    private void makeRoomToOpen() {
+        if (FreeSpace.of(directory) < settings.memtableBytes) {
+            settings.options.setAllowFAllocate(false); // the manifest would take megabytes ahead
+            settings.options.setDisableAutoCompactions(true);
+        }
+        if (!DiskThreshold.DISK_FULL_BYTES.isReachedBy(FreeSpace.of(directory))) {
+            settings.dropInfoLog();
+            File[] files = directory.toFile().listFiles((parent, name) -> name.matches("OPTIONS-.*|LOG(\\.old.*)?"));
+            for (File file : files == null ? new File[0] : files) {
+                boolean unused = file.delete(); // if space is still short, the opening says so
+            }
+        }
     }
 
     private void prepareDirectory() {
@@ -355,15 +374,32 @@ public final class RocksStorage implements Storage {
                 reclaimer;
                 eraser) {
             if (!isDisplaced && !hasFailed && lifetime == Lifetime.DURABLE) {
-                writes.checkpoint();
-                eraser.finish();
-                reclaimer.finish();
+                finish();
             }
         } catch (NoSuchFileException lost) {
             LOG.warn("The store {} keeps its journal, because the file {} is missing", directory, lost.getFile());
         } catch (IOException cause) {
             throw Failures.of(directory, "flush", cause);
         }
+    }
+
+    /** The estimate of a flush is generous, so it is tried even if it may not fit. The journal then stays. */
+    private void finish() throws IOException {
+        boolean hasRoom = Flushes.haveRoom(directory, database);
+        if (!hasRoom) {
+            writes.sync();
+        }
+        try {
+            writes.checkpoint();
+        } catch (IbidException cause) {
+            if (hasRoom) {
+                throw cause;
+            }
+            LOG.warn("The store {} keeps its journal: {}", directory, cause.getMessage());
+            return;
+        }
+        eraser.finish();
+        reclaimer.finish();
     }
 
     @Override

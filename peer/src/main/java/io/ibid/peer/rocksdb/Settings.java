@@ -4,12 +4,14 @@ import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.engine.Profile;
 import java.util.Objects;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
 import org.rocksdb.InfoLogLevel;
+import org.rocksdb.Logger;
 import org.rocksdb.Options;
 import org.rocksdb.WALRecoveryMode;
 
@@ -46,6 +48,8 @@ final class Settings implements AutoCloseable {
 
     /** Durability is the business of the journal. */
     final MemtableWrites unlogged = new MemtableWrites();
+
+    private @Nullable Logger noLog;
 
     Settings(Profile profile) {
         memtableBytes = DiskThreshold.MEMTABLE_BYTES.cap(profile.writeBufferBytes);
@@ -108,10 +112,22 @@ final class Settings implements AutoCloseable {
         }
     }
 
+    /** For a full disk: RocksDB's log would take the space that its manifest needs. */
+    void dropInfoLog() {
+        noLog = new Logger(InfoLogLevel.HEADER_LEVEL) {
+            @Override
+            protected void log(InfoLogLevel level, String message) {}
+        };
+        options.setLogger(noLog);
+    }
+
     @Override
     public void close() {
         unlogged.close();
         options.close();
+        if (noLog != null) {
+            noLog.close();
+        }
         bloomFilter.close();
     }
 }

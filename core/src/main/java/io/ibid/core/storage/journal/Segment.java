@@ -108,7 +108,8 @@ final class Segment {
 
     private void fillAhead() {
         long step = DiskThreshold.JOURNAL_PREALLOCATION_BYTES.cap(Math.max(3 * filled, AHEAD_BYTES_MIN));
-        long spareBytes = Math.min(step, folder.freeBytes() - HEADROOM_BYTES);
+        // On a nearly full disk, the flush that frees the journal needs the space more.
+        long spareBytes = Math.min(step, (folder.freeBytes() - HEADROOM_BYTES) / 8);
         try {
             fill(Math.min(filled + spareBytes, bytesMax) / PAGE_BYTES * PAGE_BYTES);
         } catch (IOException noRoom) {

@@ -74,7 +74,7 @@ public final class Restore {
     }
 
     /**
-     * Restores each database as {@code dataFolder/ID}. A failure leaves nothing behind.
+     * Restores each database as {@code dataFolder/ID}, or the only one as {@code dataFolder} if that is an app's {@code ditto-ID}. A failure leaves nothing behind.
      *
      * @return sentences about what a salvage has dropped, and those of the amendment
      * @throws IbidException {@code io/already-exists} if the data folder has one of the databases, {@code store/corrupt} if one fails its check

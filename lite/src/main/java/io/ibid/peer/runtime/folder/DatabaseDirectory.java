@@ -29,6 +29,9 @@ public final class DatabaseDirectory implements AutoCloseable {
     /** The directory of the durable store. */
     public static final String STORE = "ditto_store";
 
+    /** An app's default directory has this before the database id. */
+    public static final String APP_PREFIX = "ditto-";
+
     /** The directory of the device's keys and logins. */
     static final String AUTH = "ditto_auth";
 
@@ -37,6 +40,7 @@ public final class DatabaseDirectory implements AutoCloseable {
     private final StoreIdentity identity;
     private final @Nullable EncryptionKey encryptionKey;
     private final DataCipher cipher;
+    private final @Nullable ReserveFile reserve;
     private final DeviceKey deviceKey;
     private final Storage durable;
     private final Storage scratch;
@@ -60,6 +64,10 @@ public final class DatabaseDirectory implements AutoCloseable {
             }
             this.encryptionKey = options.encryptionKey();
             this.cipher = DataKeyFile.open(path, encryptionKey);
+            this.reserve = inMemory || leadership != null ? null : new ReserveFile(path, !options.server());
+            if (reserve != null) {
+                releases.push(reserve::close);
+            }
             DataKeyFile.requireOwnKey(path, cipher);
             StoreEngine engine = StoreKind.of(path).engine(cipher);
             this.deviceKey = DeviceKey.open(
@@ -196,6 +204,11 @@ public final class DatabaseDirectory implements AutoCloseable {
 
     public DataCipher cipher() {
         return cipher;
+    }
+
+    /** Null for a database in memory, and for the leader of a replicated one. */
+    public @Nullable ReserveFile reserve() {
+        return reserve;
     }
 
     public DeviceKey deviceKey() {

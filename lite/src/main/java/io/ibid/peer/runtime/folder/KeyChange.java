@@ -33,6 +33,9 @@ public final class KeyChange {
         Outcome run(KeyChange change) throws IOException;
     }
 
+    private static final List<ErrorCode> KEY_MISMATCHES = List.of(
+            ErrorCode.ENCRYPTION_KEY_INVALID, ErrorCode.ENCRYPTION_KEY_REQUIRED, ErrorCode.ENCRYPTION_KEY_UNEXPECTED);
+
     private final Path folder;
     private final DatabaseOptions options;
 
@@ -47,12 +50,12 @@ public final class KeyChange {
      * @param options have the present key, if there is one
      */
     public static Outcome encrypt(DatabaseOptions options, EncryptionKey key) {
-        return locked(options, change -> change.encryptOrRotate(key));
+        return locked(options, key, change -> change.encryptOrRotate(key));
     }
 
     /** As {@link #encrypt}, but always with a new data key, which the old key and an old copy of the folder do not reveal. */
     public static Outcome reencrypt(DatabaseOptions options, EncryptionKey key) {
-        return locked(options, change -> {
+        return locked(options, key, change -> {
             boolean hasKey = DataKeyFile.fits(change.folder, key);
             change.rewrite(DataKeyFile.open(change.folder, hasKey ? key : options.encryptionKey()), key);
             return Outcome.REENCRYPTED;
@@ -60,7 +63,7 @@ public final class KeyChange {
     }
 
     public static Outcome decrypt(DatabaseOptions options) {
-        return locked(options, change -> {
+        return locked(options, null, change -> {
             if (!FormatMarker.isEncrypted(change.folder)) {
                 return Outcome.UNCHANGED;
             }
@@ -69,17 +72,29 @@ public final class KeyChange {
         });
     }
 
-    private static Outcome locked(DatabaseOptions options, Operation operation) {
+    private static Outcome locked(DatabaseOptions options, @Nullable EncryptionKey newKey, Operation operation) {
         Path folder =
                 Objects.requireNonNull(options.directory()).toAbsolutePath().normalize();
         if (!FormatMarker.hasDatabase(folder) || FormatMarker.isDeleting(folder)) {
             return Outcome.UNCHANGED;
         }
-        try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
+        try (DatabaseDirectory.Lock lock = lock(options, newKey)) {
             return operation.run(new KeyChange(folder, options));
         } catch (IOException e) {
             throw new IbidException(
                     ErrorCode.STORE_BACKEND, "cannot change the encryption of " + folder + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Rebuilding a damaged marker needs the folder's key, which is the new one if the change is repeated. */
+    private static DatabaseDirectory.Lock lock(DatabaseOptions options, @Nullable EncryptionKey newKey) {
+        try {
+            return DatabaseDirectory.lock(options);
+        } catch (IbidException e) {
+            if (!KEY_MISMATCHES.contains(e.code())) {
+                throw e;
+            }
+            return DatabaseDirectory.lock(options.encryptedWith(newKey));
         }
     }
 

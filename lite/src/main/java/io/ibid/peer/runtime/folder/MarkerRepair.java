@@ -43,6 +43,7 @@ final class MarkerRepair {
             return;
         }
         kind.requireUsable(folder, options.databaseId());
+        ReserveFile.emptyIfDiskIsFull(folder);
         String owner = owner(folder, DataKeyFile.open(folder, isEncrypted, options.encryptionKey()));
         FormatMarker.requireOwner(folder, owner == null ? options.databaseId() : owner, options.databaseId());
         FormatMarker.write(folder, format, options.databaseId());

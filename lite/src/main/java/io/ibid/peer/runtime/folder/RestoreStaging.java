@@ -11,7 +11,9 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The folder {@code .ibid_restore} of a data folder, in which a restore builds its databases. No database id has that name, so nothing opens
@@ -24,6 +26,10 @@ public final class RestoreStaging implements AutoCloseable {
     public static final String FOLDER = ".ibid_restore";
 
     private final Path dataFolder;
+
+    /** The persistence directory that the one database becomes; null if each gets a folder named by its id. */
+    private final @Nullable Path appFolder;
+
     private final Path root;
     private final Path databases;
     private final Path marker;
@@ -40,7 +46,12 @@ public final class RestoreStaging implements AutoCloseable {
      * @throws IbidException {@code store/persistence-directory-locked} while another restore into the folder runs
      */
     public RestoreStaging(Path dataFolder, String backupId, List<String> databaseIds) {
-        this.dataFolder = dataFolder.toAbsolutePath().normalize();
+        Path given = dataFolder.toAbsolutePath().normalize();
+        boolean isAppFolder = databaseIds.size() == 1
+                && (given.endsWith(DatabaseDirectory.APP_PREFIX + databaseIds.getFirst())
+                        || FormatMarker.hasDatabase(given));
+        this.appFolder = isAppFolder ? given : null;
+        this.dataFolder = isAppFolder ? Objects.requireNonNull(given.getParent()) : given;
         this.root = this.dataFolder.resolve(FOLDER);
         this.databases = root.resolve("databases");
         this.marker = root.resolve("verified");
@@ -63,8 +74,12 @@ public final class RestoreStaging implements AutoCloseable {
         Files.deleteIfExists(marker);
         FileTree.delete(databases);
         for (String id : databaseIds) {
-            requireFree(dataFolder.resolve(id));
+            requireFree(targetOf(id));
         }
+    }
+
+    private Path targetOf(String databaseId) {
+        return appFolder == null ? dataFolder.resolve(databaseId) : appFolder;
     }
 
     /** Where to build a database. */
@@ -77,9 +92,9 @@ public final class RestoreStaging implements AutoCloseable {
         DurableFile.write(marker, backupId, false);
         for (String id : databaseIds.reversed()) {
             if (Files.exists(folderOf(id))) {
-                requireFree(dataFolder.resolve(id));
-                Files.deleteIfExists(dataFolder.resolve(id));
-                DurableFile.move(folderOf(id), dataFolder.resolve(id));
+                requireFree(targetOf(id));
+                Files.deleteIfExists(targetOf(id));
+                DurableFile.move(folderOf(id), targetOf(id));
             }
         }
         Files.delete(marker);

@@ -97,6 +97,7 @@ class SmallFilesTest {
         assertRefused(encrypted(2), ErrorCode.ENCRYPTION_KEY_INVALID);
         assertRefused(FolderKind.SORTED_FILES.options(folder()), ErrorCode.ENCRYPTION_KEY_REQUIRED);
         assertThat(marker()).isEmptyFile();
+        assertThat(KeyChange.encrypt(encrypted(2), key(1))).isEqualTo(KeyChange.Outcome.UNCHANGED);
         assertWhole(encrypted(1));
     }
 
