@@ -162,6 +162,7 @@ public final class Transaction implements Target {
     @Override
     public @Nullable DocumentId insert(
             String collection, Value.Struct document, Typing typing, Conflict policy, boolean initial) {
+        WideValue.check(document, typing, settings);
         Value given = document.get(DocumentRow.ID);
         DocumentId id = given instanceof Value.Missing ? head.generateId() : DocumentId.of(given);
         DocumentKey key = new DocumentKey(collection, id);
@@ -233,6 +234,11 @@ public final class Transaction implements Target {
         Record record = pending.record(image);
         if (record == null || !record.isVisible(hideHusks())) {
             return false;
+        }
+        for (Modification modification : modifications) {
+            if (modification instanceof Modification.Set set) {
+                WideValue.check(set.value(), typing, settings);
+            }
         }
         Overwrite overwrite = Overwrite.of(record, modifications, typing);
         if (overwrite != null && pending.stub().copy() == null && !Ablation.EXISTUPD.isOn()) {
