@@ -76,8 +76,7 @@ final class SmallHeapBodies {
         assertFails(json(INSERT, "{", i -> "\"" + i + "\":null", 550_000, "}"), "exceeds limit");
         String deep = "{\"e\":{}," + "\"a\":{".repeat(50);
         assertFails(json(INSERT, deep, i -> "\"" + i + "\":0", 400_000, "}".repeat(51)), "the limit is 8388608");
-        assertFails(
-                json(INSERT, "{\"e\":{},", i -> "\"field-" + i + "\":null", 500_000, "}"), "its size is at least");
+        assertFails(json(INSERT, "{\"e\":{},", i -> "\"field-" + i + "\":null", 500_000, "}"), "its size is at least");
         String parse = "SELECT array_length(deserialize_json(:a)) FROM system:dual";
         assertFails(json(parse, "\"[", i -> "[0]", 1_000_000, "]\""), "more memory than");
         assertAccepted(json(parse, "\"[", i -> "[0]", 100_000, "]\""));

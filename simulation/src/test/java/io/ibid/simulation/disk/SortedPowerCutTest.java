@@ -23,7 +23,8 @@ class SortedPowerCutTest {
     @Test
     void no_power_cut_loses_an_acknowledged_write() {
         int cuts = 0;
-        for (long seed = 0; cuts < CUTS; seed++) {
+        // So few seeds may miss a side of a threshold by chance, and then further ones run.
+        for (long seed = 0; cuts < (coverage.gaps(TableThreshold.values()).isEmpty() ? CUTS : 5 * CUTS); seed++) {
             cuts += new CrashRun(seed, Sabotage.NONE).run(coverage);
         }
         assertThat(coverage.gaps(TableThreshold.values())).isEmpty();
