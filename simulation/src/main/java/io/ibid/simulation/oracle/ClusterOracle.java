@@ -62,9 +62,9 @@ public final class ClusterOracle {
     /** For each query that it calls complete, however lately that was subscribed to. */
     public void tokenHolds(int peer, Published state, StoreId sender) {
         Token stored = state.token(sender);
-        Integer other = oracle.ownerOf(sender);
-        if (stored != null && other != null) {
-            ResumeToken token = ResumeToken.decode(stored.bytes());
+        ResumeToken token = stored == null ? null : ResumeToken.decode(stored.bytes());
+        Integer other = token == null ? null : oracle.ownerOf(sender, token);
+        if (token != null && other != null) {
             SortedSet<SimulatedQuery> complete = oracle.guarantees().queriesAmong(peer, token.complete());
             oracle.has("I6", peer, state, other, token.commit(), complete);
         }

@@ -90,10 +90,11 @@ public final class Oracle {
         return shares;
     }
 
-    /** The peer that has this store now; null if a restore has replaced it. */
+    /** The peer whose present history a resume token for this store describes; null if a restore or a salvage has replaced that history. */
     @Nullable
-    Integer ownerOf(StoreId store) {
-        return peerByStore.get(store);
+    Integer ownerOf(StoreId store, ResumeToken token) {
+        Integer owner = peerByStore.get(store);
+        return owner != null && shown(owner).isInHistory(token.commit(), token.chain()) ? owner : null;
     }
 
     Set<StoreId> stores() {
@@ -274,6 +275,7 @@ public final class Oracle {
         Published state = commit.after();
         Shown shown = shown(peer);
         guarantees.restrictions().reached(peer, commit.id());
+        shown.noteChain(state);
         List<Written> fresh = new ArrayList<>();
         for (Touch touch : commit.touched()) {
             if (!isWatched(touch.key())) {
@@ -329,19 +331,20 @@ public final class Oracle {
      */
     private void inheritGaps(int peer, Published state, StoreId sender) {
         Shown shown = shown(peer);
-        Integer owner = peerByStore.get(sender);
+        Token stored = state.token(sender);
+        ResumeToken token = stored == null ? null : ResumeToken.decode(stored.bytes());
+        Integer owner = token == null || token.commit() == 0 ? peerByStore.get(sender) : ownerOf(sender, token);
         inheritGaps(shown, owner == null ? everLost : shown(owner).gaps.openSince(position(state, sender)));
         Restrictions restrictions = guarantees.restrictions();
         if (restrictions.isEmpty()) {
             return;
         }
-        Token stored = state.token(sender);
         shown.need.forEach((key, needs) -> {
             if (!shown.gaps.isOpen(key)
                     && !needs.isAtMost(shown.latest(key))
-                    && (owner == null || stored == null
+                    && (owner == null || token == null
                             ? restrictions.hasApplied(key)
-                            : guarantees.mayBeWithheld(owner, peer, key, ResumeToken.decode(stored.bytes())))) {
+                            : guarantees.mayBeWithheld(owner, peer, key, token))) {
                 shown.gaps.inherit(key);
                 everLost.add(key);
             }
@@ -462,6 +465,7 @@ public final class Oracle {
     /** The whole folder was put back to an older state, or is another one's: what it shows begins anew, and others may know more of it. */
     public void restored(int peer, Published state) {
         shownByPeer.remove(peer);
+        shown(peer).beginNewHistory();
         evictedWrites.restored(peer);
         seeAll(peer, state);
         // What the peer has ever had and lacks now counts as evicted.
@@ -484,6 +488,7 @@ public final class Oracle {
     private List<Written> seeAll(int peer, Published state) {
         Shown shown = shown(peer);
         guarantees.restrictions().opened(peer, state.commitId());
+        shown.noteChain(state);
         List<Written> fresh = new ArrayList<>();
         // INITIAL documents belong to no transaction, and a crash may come between their commit and its publication.
         TreeSet<DocumentKey> keys = new TreeSet<>(truth.keySet());

@@ -1,5 +1,7 @@
 package io.ibid.simulation.oracle;
 
+import io.ibid.core.store.read.Published;
+import java.util.OptionalInt;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
@@ -28,6 +30,9 @@ final class Shown {
     @Nullable
     Decision lastDecided;
 
+    /** After a restore, which may keep the store id: the chain at each commit of the new history. Otherwise null. */
+    private @Nullable TreeMap<Long, OptionalInt> chains;
+
     record Decision(Written transaction, long commit) {}
 
     /** @param kind the field by which documents enter and leave subscriptions */
@@ -37,6 +42,20 @@ final class Shown {
         static Version of(@Nullable Record record) {
             return record == null ? NONE : new Version(record.vv(), SimulatedQuery.kind(record));
         }
+    }
+
+    void beginNewHistory() {
+        chains = new TreeMap<>();
+    }
+
+    void noteChain(Published state) {
+        if (chains != null) {
+            chains.put(state.commitId(), state.chainTail(state.commitId()));
+        }
+    }
+
+    boolean isInHistory(long commit, int chain) {
+        return chains == null || OptionalInt.of(chain).equals(chains.get(commit));
     }
 
     void note(DocumentKey key, long commit, Version version) {
