@@ -131,9 +131,11 @@ public final class Engine {
         });
     }
 
-    /** A task of the loop threw: an invariant is broken, and nothing after it can be trusted. */
+    /** A task of the loop threw. Unless a read has failed, an invariant is broken, and nothing after it can be trusted. */
     private void stopWrites(Throwable cause) {
-        LOG.error("A broken invariant stops the database {}", database.databaseId(), cause);
-        database.writer().makeReadOnly(cause);
+        if (!database.readFailures().recoverFrom(cause)) {
+            LOG.error("A broken invariant stops the database {}", database.databaseId(), cause);
+            database.writer().makeReadOnly(cause);
+        }
     }
 }

@@ -92,6 +92,11 @@ public final class Attachments implements SideChannel {
         return collector.unreferenced;
     }
 
+    /** Schedules the periodic work again, which a failed read may have interrupted. */
+    public void resumeWork() {
+        fetches.resumeWork();
+    }
+
     /** Must be given every commit. */
     public void onCommit(Commit commit) {
         commit.newReferences().forEach(collector::onReferenced);
@@ -190,7 +195,13 @@ public final class Attachments implements SideChannel {
         if (collector.isLeaving(id, () -> add(upload, done))) {
             return;
         }
-        Content known = inventory.content(id);
+        Content known;
+        try {
+            known = inventory.content(id);
+        } catch (IbidException unreadable) {
+            done.accept(new Added.Failed(unreadable));
+            return;
+        }
         if (known == null && !pins.holds(id)) {
             withdrawable.add(id);
         } else {
@@ -210,8 +221,7 @@ public final class Attachments implements SideChannel {
             if (failure == null && known != null) {
                 // The upload has replaced the file, whose damage no read may have found yet.
                 inventory.damaged.remove(id);
-                fetches.arrived(id);
-                done.accept(new Added.Kept(known));
+                keep(known, done);
             } else if (failure == null) {
                 List<SidePut> rows = new ArrayList<>(upload.puts());
                 if (isServer) {
@@ -223,6 +233,15 @@ public final class Attachments implements SideChannel {
                 done.accept(new Added.Failed(failure));
             }
         });
+    }
+
+    /** The caller gets its content even if announcing it fails on a read. */
+    private void keep(Content content, Consumer<Added> done) {
+        try {
+            fetches.arrived(content.id());
+        } finally {
+            done.accept(new Added.Kept(content));
+        }
     }
 
     /** Each upload gives its document the whole grace period to be written. */
@@ -246,7 +265,14 @@ public final class Attachments implements SideChannel {
     }
 
     private void added(AttachmentId id, Decided decided, Consumer<Added> done) {
-        Content content = inventory.content(id);
+        Content content;
+        try {
+            content = inventory.content(id);
+        } catch (IbidException unreadable) {
+            unpin(id);
+            done.accept(new Added.Failed(unreadable));
+            return;
+        }
         if (decided instanceof Decided.Failed(Throwable cause)) {
             unpin(id);
             // Its file has no row now, and goes at the next start.
@@ -258,8 +284,7 @@ public final class Attachments implements SideChannel {
         } else if (content == null) {
             throw new AssertionError("the attachment " + id + " is durable and not here");
         } else {
-            fetches.arrived(id);
-            done.accept(new Added.Kept(content));
+            keep(content, done);
         }
     }
 

@@ -215,6 +215,12 @@ final class AutoFetch {
         }
     }
 
+    /** A failed read may have dropped a reference or a tick. */
+    void resumeWork() {
+        missed();
+        proceed();
+    }
+
     private void retry() {
         retry = null;
         if (retrySweep == null && !fetches.peers().isEmpty()) {

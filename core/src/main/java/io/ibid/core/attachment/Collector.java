@@ -114,8 +114,8 @@ final class Collector {
             if (!isServer) {
                 look();
             } else if (!isExpiring && !inventory.table.heads(null, 1).isEmpty()) {
-                isExpiring = true;
                 look();
+                isExpiring = true;
                 unreferenced.expire(graceMs.getAsLong(), () -> isExpiring = false);
             }
         });
@@ -199,8 +199,15 @@ final class Collector {
     /** Deletes the content without the usual grace, unless a document refers to it. That waits while it is held or collection is paused. */
     void discard(AttachmentId id) {
         discarded.remove(id);
-        BlobTable.Head head = inventory.table.head(id);
-        if (head == null || isReferenced(id)) {
+        BlobTable.Head head;
+        try {
+            head = inventory.table.head(id);
+            if (head == null || isReferenced(id)) {
+                return;
+            }
+        } catch (IbidException unreadable) {
+            LOG.warn("Discarding the attachment {} failed, and will be retried: {}", id, unreadable.getMessage());
+            discarded.add(id);
             return;
         }
         if (!isHeld(id) && pauses == 0) {
@@ -240,10 +247,15 @@ final class Collector {
         inventory.env.offload().run(read, failure -> {
             if (failure != null || page.isEmpty()) {
                 done.accept(failure);
-            } else {
-                page.forEach(entry -> discardUnlessUnattached(entry.id()));
-                afterDeletions(() -> discardUnreferenced(page.getLast().id(), done));
+                return;
             }
+            try {
+                page.forEach(entry -> discardUnlessUnattached(entry.id()));
+            } catch (IbidException unreadable) {
+                done.accept(unreadable);
+                return;
+            }
+            afterDeletions(() -> discardUnreferenced(page.getLast().id(), done));
         });
     }
 

@@ -322,6 +322,13 @@ final class Fetches {
 
     // ---- time
 
+    void resumeWork() {
+        keepTicking();
+        if (autoFetch != null) {
+            autoFetch.resumeWork();
+        }
+    }
+
     private void keepTicking() {
         if (ticking == null && !byId.isEmpty()) {
             ticking = inventory.env.timers().after(TICK_MS, () -> {
@@ -426,7 +433,13 @@ final class Fetches {
     }
 
     private void arrived(AttachmentId id, List<FetchListener> listeners) {
-        Content content = inventory.content(id);
+        Content content;
+        try {
+            content = inventory.content(id);
+        } catch (IbidException unreadable) {
+            listeners.forEach(listener -> listener.failed(unreadable));
+            return;
+        }
         for (FetchListener listener : listeners) {
             if (content != null) {
                 pins.add(id);

@@ -10,12 +10,14 @@ import java.util.function.Consumer;
 /** Makes each durable commit visible: first to readers, then to observers, then to listeners, and last to sync sessions. Loop only. */
 sealed class CommitPublisher implements CommitPipeline.Publisher permits PrematurePublisher {
     private final Store store;
+    private final ReadFailures readFailures;
     private final Consumer<Commit> observers;
     private final List<Consumer<Commit>> listeners = new ArrayList<>();
     private final Consumer<Commit> sessions;
 
-    CommitPublisher(Store store, Consumer<Commit> observers, Consumer<Commit> sessions) {
+    CommitPublisher(Store store, ReadFailures readFailures, Consumer<Commit> observers, Consumer<Commit> sessions) {
         this.store = store;
+        this.readFailures = readFailures;
         this.observers = observers;
         this.sessions = sessions;
     }
@@ -27,9 +29,13 @@ sealed class CommitPublisher implements CommitPipeline.Publisher permits Prematu
     @Override
     public void publish(Commit commit) {
         store.publish(commit);
-        observers.accept(commit);
-        listeners.forEach(listener -> listener.accept(commit));
-        sessions.accept(commit);
+        tell(observers, commit);
+        listeners.forEach(listener -> tell(listener, commit));
+        tell(sessions, commit);
+    }
+
+    private void tell(Consumer<Commit> listener, Commit commit) {
+        readFailures.guard(() -> listener.accept(commit));
     }
 
     @Override

@@ -62,6 +62,7 @@ public final class Database {
     private final Indexing indexing;
     private final Revocations revocations;
     private final LoginChanges logins;
+    private final ReadFailures readFailures;
     private final Trimming trimming;
 
     /** Opens or creates the database on the environment's durable storage. Blocks; called before the loop runs. */
@@ -90,11 +91,15 @@ public final class Database {
                 () -> settings().reading(),
                 () -> parameters.current().get(Catalogue.LIVE_QUERY_SYSTEM_COLLECTION_REFRESH_INTERVAL),
                 memory.of(MemoryUse.OBSERVERS));
+        this.readFailures = new ReadFailures(
+                env.timers(),
+                failure -> sync().onStoreFailure(failure),
+                () -> attachments().resumeWork());
         Consumer<Commit> sessions = commit -> sync().onCommit(commit);
         this.publisher = PrematurePublisher.isEnabled()
-                ? new PrematurePublisher(store, liveQueries::onCommit, sessions)
-                : new CommitPublisher(store, liveQueries::onCommit, sessions);
-        this.writer = new WritePath(env, config, store, publisher);
+                ? new PrematurePublisher(store, readFailures, liveQueries::onCommit, sessions)
+                : new CommitPublisher(store, readFailures, liveQueries::onCommit, sessions);
+        this.writer = new WritePath(env, config, store, publisher, readFailures);
         this.localState = new LocalState(store::published, writer);
         this.losses = new Losses(store::published, writer);
         store.register(losses);
@@ -188,6 +193,10 @@ public final class Database {
                         TimeUnit.HOURS.toMillis(values.get(Catalogue.EVICT_KEEP_DELIVERED_HOURS)),
                         values.get(Catalogue.EVICT_KEEP_DELIVERED_BYTES),
                         writer::hasSpace);
+    }
+
+    public ReadFailures readFailures() {
+        return readFailures;
     }
 
     private void announceTopics() {

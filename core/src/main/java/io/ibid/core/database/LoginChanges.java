@@ -108,6 +108,10 @@ final class LoginChanges {
                     .count();
             // The first user takes over what the store holds.
             deliveries.setChangingUser(users > (present == null ? 1 : 0));
+        } catch (IbidException unreadable) {
+            log.debug("Reading the present user failed, and will be retried: {}", unreadable.getMessage());
+            deliveries.setChangingUser(true);
+            env.timers().after(RETRY_DELAY_MS, this::updateAdmission);
         }
     }
 
@@ -125,7 +129,7 @@ final class LoginChanges {
             LoginDecision login = new LoginDecision(rights.userId(), rights.permissions(), deliveries);
             boolean hasSynced = !database.sync().peers().all().isEmpty();
             submit(head -> login.switchUser(head, hasSynced, next.lastCommitMax), decided -> {
-                database.sync().peers().dropGoneDocuments();
+                database.readFailures().guard(database.sync().peers()::dropGoneDocuments);
                 updateAdmission();
                 if (evictsForbidden) {
                     sweep(rights, login, login.sweep());
@@ -253,8 +257,13 @@ final class LoginChanges {
     }
 
     private boolean hidesNothing(Rights rights, Published now) {
-        return rights.userId() == null
-                || new LoginDecision(rights.userId(), rights.permissions(), deliveries).hidesNothing(now.image());
+        try {
+            return rights.userId() == null
+                    || new LoginDecision(rights.userId(), rights.permissions(), deliveries).hidesNothing(now.image());
+        } catch (IbidException unreadable) {
+            log.debug("Reading what a login must hide failed: {}", unreadable.getMessage());
+            return false;
+        }
     }
 
     private void retryNow() {

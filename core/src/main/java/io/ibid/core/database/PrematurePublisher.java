@@ -23,8 +23,12 @@ final class PrematurePublisher extends CommitPublisher {
         return OBSEARLY.isOn() || EARLYSEND.isOn();
     }
 
-    PrematurePublisher(Store store, Consumer<Commit> observers, Consumer<Commit> sessions) {
-        super(store, OBSEARLY.isOn() ? commit -> {} : observers, EARLYSEND.isOn() ? commit -> {} : sessions);
+    PrematurePublisher(Store store, ReadFailures readFailures, Consumer<Commit> observers, Consumer<Commit> sessions) {
+        super(
+                store,
+                readFailures,
+                OBSEARLY.isOn() ? commit -> {} : observers,
+                EARLYSEND.isOn() ? commit -> {} : sessions);
         this.earlyObservers = OBSEARLY.isOn() ? observers : commit -> {};
         this.earlySessions = EARLYSEND.isOn() ? sessions : null;
     }

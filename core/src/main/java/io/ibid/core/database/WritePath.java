@@ -72,6 +72,7 @@ public final class WritePath implements Writer {
     private final TransactionWatch watch;
     private final CommitPipeline pipeline;
     private final Timers timers;
+    private final ReadFailures readFailures;
     private final DiskQuota quota;
     private final DiskReserve reserve;
     private final ReadOnlyMode readOnly = new ReadOnlyMode();
@@ -97,7 +98,13 @@ public final class WritePath implements Writer {
     private volatile boolean isStopped;
     private volatile Consumer<Commit> writeListener = commit -> {};
 
-    WritePath(Env env, DatabaseConfig config, Store store, CommitPipeline.Publisher publisher) {
+    WritePath(
+            Env env,
+            DatabaseConfig config,
+            Store store,
+            CommitPipeline.Publisher publisher,
+            ReadFailures readFailures) {
+        this.readFailures = readFailures;
         this.store = store;
         this.storage = env.durable();
         this.offload = env.offload();
@@ -198,7 +205,7 @@ public final class WritePath implements Writer {
 
     private void onRecovered(Decided decided) {
         if (!(decided instanceof Decided.Failed)) {
-            recoveryListeners.forEach(Runnable::run);
+            recoveryListeners.forEach(readFailures::guard);
         }
     }
 
@@ -440,7 +447,7 @@ public final class WritePath implements Writer {
 
         @Override
         public void done(Decided decided) {
-            onDone.accept(decided);
+            path.readFailures.guard(() -> onDone.accept(decided));
         }
     }
 }

@@ -8,6 +8,7 @@ import io.ibid.core.env.Env;
 import io.ibid.core.env.Link;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.MeshLinks;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.query.plan.StatementOptions;
@@ -276,6 +277,11 @@ public final class SyncEngine {
         host.peers().onCommit(commit);
         status.scheduleRefresh();
         sessions.dispatcher().onCommit(commit);
+    }
+
+    /** Ends all sessions, because a failed read may have kept any of them from a commit or from its next step. */
+    public void onStoreFailure(IbidException cause) {
+        sessions.all().forEach(session -> sessions.onStoreFailure(session, cause));
     }
 
     private void onSubscriptionsChanged() {

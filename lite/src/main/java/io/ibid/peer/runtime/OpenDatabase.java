@@ -537,10 +537,12 @@ public final class OpenDatabase implements AutoCloseable {
         threads.close();
     }
 
-    /** A task of the loop threw: an invariant is broken, and nothing after it can be trusted. */
+    /** A task of the loop threw. Unless a read has failed, an invariant is broken, and nothing after it can be trusted. */
     private void stopInstance(Throwable cause) {
-        LOG.error("A broken invariant stops the database {}", options.databaseId(), cause);
-        database.writer().makeReadOnly(cause);
+        if (!database.readFailures().recoverFrom(cause)) {
+            LOG.error("A broken invariant stops the database {}", options.databaseId(), cause);
+            database.writer().makeReadOnly(cause);
+        }
     }
 
     private void refuseNesting() {

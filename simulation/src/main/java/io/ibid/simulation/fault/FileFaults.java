@@ -37,7 +37,7 @@ public final class FileFaults {
         this.faults = faults;
         this.isServer = isServer;
         this.random = random;
-        kinds.addAll(List.of(Kind.WRITE_ERRORS, Kind.FULL));
+        kinds.addAll(List.of(Kind.READ_ERRORS, Kind.WRITE_ERRORS, Kind.FULL));
     }
 
     /** One more, if the peer is on files. */

@@ -44,7 +44,7 @@ public final class FileDisk implements Disk {
     /** So small that the store's own cache hides no damage for long. */
     private static final long HEAP_BYTES = 16 << 10;
 
-    static final int FAILING_ONE_IN = 4;
+    static final int FAILING_ONE_IN = 3;
     private static final int FREE_BYTES_MAX = 80 << 10;
 
     private final Random random;
@@ -200,7 +200,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public FileDisk cutPower() {
-        return next(folder.afterTearingPowerCut(random));
+        return next(folder.afterPowerCut(random));
     }
 
     @Override

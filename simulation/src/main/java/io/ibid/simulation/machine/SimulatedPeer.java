@@ -462,6 +462,15 @@ public final class SimulatedPeer {
             }
         }
 
+        /** Runs a task as the loop of a host does, which lets the database recover from a failed read of its files. */
+        public void onLoop(Runnable task) {
+            if (files() == null) {
+                task.run();
+            } else {
+                database.readFailures().guard(task);
+            }
+        }
+
         public Database database() {
             return database;
         }
@@ -526,7 +535,7 @@ public final class SimulatedPeer {
             long delayUs = delayMs * 1_000 + random.nextLong(20);
             time.after(delayUs, () -> {
                 if (up && !cancelled[0]) {
-                    task.run();
+                    onLoop(task);
                 }
             });
             return () -> cancelled[0] = true;
@@ -561,7 +570,7 @@ public final class SimulatedPeer {
             Throwable told = failure;
             time.after(random.nextLong(usMax) + 1, () -> {
                 if (up) {
-                    done.accept(told);
+                    onLoop(() -> done.accept(told));
                 }
             });
         }

@@ -1,14 +1,14 @@
 package io.ibid.simulation.oracle;
 
-import io.ibid.core.store.read.Published;
-import java.util.OptionalInt;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.population.SimulatedQuery;
 import java.util.BitSet;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 

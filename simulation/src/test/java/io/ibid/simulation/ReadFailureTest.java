@@ -1,0 +1,84 @@
+package io.ibid.simulation;
+
+import static io.ibid.simulation.AttachmentLab.bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ibid.core.attachment.Content;
+import io.ibid.core.auth.Grant;
+import io.ibid.core.auth.Permissions;
+import io.ibid.core.threshold.QueryThreshold;
+import io.ibid.core.threshold.TableThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.simulation.ContentDeliveryTest.Fixture;
+import io.ibid.simulation.disk.Inspection;
+import io.ibid.simulation.machine.FileDisk;
+import io.ibid.simulation.machine.SimulatedPeer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Reads that fail for a while abort tasks of the loop. The database must neither stop nor forget what those tasks were about to do. */
+@Tag("slow")
+class ReadFailureTest extends SessionFixture {
+    private static final Tuning READS_REACH_FILES = Tuning.production()
+            .with(TableThreshold.BLOCK_CACHE_BYTES, 1 << 10)
+            .with(QueryThreshold.PAGE_CACHE_PAGES, 1);
+
+    private static FileDisk files(SimulatedPeer peer) {
+        return Objects.requireNonNull(peer.files());
+    }
+
+    @Test
+    void a_server_fetches_the_photos_that_were_attached_while_its_reads_failed() {
+        try (Tuning.Scope scope = READS_REACH_FILES.install()) {
+            Fixture fixture = new Fixture();
+            server = fixture.lab.peer(true);
+            server.useFiles(new Inspection());
+            server.logIn(Grant.SERVER);
+            fixture.startServer(server, true);
+            device = fixture.device(Permissions.ALL);
+            fixture.connect(device, server);
+            List<Content> photos = new ArrayList<>();
+
+            for (int i = 0; i < 20; i++) {
+                photos.add(fixture.photos.share(device, "photo-" + i, bytes(3_000 + i)));
+                fixture.lab.run(1 + i % 4);
+                files(server).begin(FileDisk.Trouble.READ_ERRORS);
+                fixture.lab.run(1_000);
+                files(server).repair();
+                fixture.lab.run(15_000);
+            }
+
+            fixture.runUntil(() -> ContentDeliveryTest.undelivered(device).isEmpty(), 60_000);
+            assertThat(photos)
+                    .allSatisfy(photo ->
+                            assertThat(AttachmentLab.read(server, photo.id())).isEqualTo(bytes((int) photo.length())));
+            assertThat(Lab.process(server).database().writer().isReadOnly()).isFalse();
+        }
+    }
+
+    @Test
+    void changes_of_user_take_effect_and_work_is_delivered_although_reads_failed_meanwhile() {
+        try (Tuning.Scope scope = READS_REACH_FILES.install()) {
+            Fixture fixture = new Fixture();
+            device = fixture.lab.peer(false);
+            device.useFiles(new Inspection());
+            fixture.logIn(device, "user-0", Permissions.ALL);
+            fixture.start(device);
+            fixture.connect(device, fixture.server);
+
+            for (int i = 1; i <= 10; i++) {
+                Content photo = fixture.photos.share(device, "photo-" + i, bytes(2_000 + i));
+                files(device).begin(FileDisk.Trouble.READ_ERRORS);
+                fixture.logIn(device, "user-" + i % 2, Permissions.ALL);
+                fixture.lab.run(5_000);
+                files(device).repair();
+
+                fixture.runUntil(Lab.process(device)::hasAppliedLogin, 10_000);
+                fixture.awaitDelivery(device, photo);
+            }
+        }
+    }
+}
