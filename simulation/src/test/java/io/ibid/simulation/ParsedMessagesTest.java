@@ -13,7 +13,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The memory of what remote peers send. A simulated heap is tiny, so the least limits apply: 32 MiB for a message, 8 MiB for subscriptions. */
+/** The memory of what remote peers send. A simulated heap is tiny, so the least limits apply: 32 MiB for a message, 16 MiB for subscriptions. */
 @Tag("slow")
 class ParsedMessagesTest {
     private final Lab lab = new Lab();
@@ -63,11 +63,12 @@ class ParsedMessagesTest {
         assertThat(subscriptions.usedBytes()).isZero();
 
         subscribe("bikes");
+        subscribe("buses");
         assertThat(lab.errors()).isEmpty();
         subscribe("boats");
         assertThat(lab.errors().getFirst())
                 .startsWith("LIMIT SUBS was rejected")
-                .contains("the limit of 8 MiB");
+                .contains("the limit of 16 MiB");
 
         device.die(false);
         lab.run(120_000);

@@ -30,7 +30,7 @@ public enum MemoryUse {
     SYNC_MESSAGES(1, 4),
 
     /** The subscriptions of remote peers, with their arguments. Ends the session. */
-    REMOTE_SUBSCRIPTIONS(1, 8),
+    REMOTE_SUBSCRIPTIONS(1, 4),
 
     /** Uncommitted writes, their undo copies, and the batches of commits and of recovery. Spills. */
     WRITES(1, 8);

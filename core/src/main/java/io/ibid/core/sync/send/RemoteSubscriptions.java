@@ -28,8 +28,10 @@ import org.slf4j.Logger;
 final class RemoteSubscriptions {
     private static final Logger log = Logs.of(RemoteSubscriptions.class);
 
-    /** The memory of a compiled query for each character of its text, roughly. */
+    /** The memory of a compiled query for each character of its text, roughly. A quoted one is only held twice. */
     private static final int BYTES_PER_CHAR = 16;
+
+    private static final int BYTES_PER_QUOTED_CHAR = 2;
 
     /** A query this short without arguments is not charged, because the sessions of a whole fleet share it through the {@link QueryCache}. */
     private static final int SHARED_CHARS = 256;
@@ -53,7 +55,7 @@ final class RemoteSubscriptions {
         this.budget = ParseBudget.ofShare(
                 "the subscriptions",
                 context.env().memory().of(MemoryUse.REMOTE_SUBSCRIPTIONS),
-                2 * SyncThreshold.ALL_SUBSCRIPTIONS_BYTES.value());
+                4 * SyncThreshold.ALL_SUBSCRIPTIONS_BYTES.value());
         this.routing = routing;
         this.queryCache = queryCache;
     }
@@ -124,7 +126,24 @@ final class RemoteSubscriptions {
         int chars = query.canonicalText().length();
         return query.arguments().isEmpty() && chars <= SHARED_CHARS
                 ? 0
-                : Sizes.of(query.arguments()) + (long) BYTES_PER_CHAR * chars;
+                : Sizes.of(query.arguments()) + compiledBytes(query.canonicalText());
+    }
+
+    private static long compiledBytes(String text) {
+        long bytes = 0;
+        char quote = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            bytes += quote == 0 ? BYTES_PER_CHAR : BYTES_PER_QUOTED_CHAR;
+            if (quote == 0) {
+                quote = next == '\'' || next == '"' || next == '`' ? next : 0;
+            } else if (next == '\\') {
+                i++;
+            } else if (next == quote) {
+                quote = 0;
+            }
+        }
+        return bytes;
     }
 
     /** The session has ended. Idempotent. */
