@@ -48,7 +48,7 @@ class FilledDiskTest {
         disk = new SmallDisk(root.resolve("disk"), 40);
         folder = disk.root().resolve("t");
         // The lock resolves links, and so looks for the folder outside the disk's namespace.
-        Files.createDirectories(disk.mountPoint().resolve("t/ditto_store"));
+        Files.createDirectories(disk.mountPoint().resolve("t"));
     }
 
     @AfterEach

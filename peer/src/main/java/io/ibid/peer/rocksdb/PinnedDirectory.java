@@ -2,6 +2,7 @@ package io.ibid.peer.rocksdb;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.peer.disk.FileStamp;
 import java.io.IOException;
 import java.nio.channels.AsynchronousFileChannel;
 import java.nio.file.DirectoryIteratorException;
@@ -9,6 +10,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Matcher;
@@ -24,36 +26,39 @@ final class PinnedDirectory implements AutoCloseable {
     private static final Pattern PINNED = Pattern.compile(DESCRIPTORS + "/[0-9]+");
 
     /** RocksDB tells by their paths which stores this process has open, and pinned paths always differ. */
-    private static final Set<Path> OPEN = ConcurrentHashMap.newKeySet();
+    private static final Set<Object> OPEN = ConcurrentHashMap.newKeySet();
 
-    private final Path real;
+    private final Object identity;
     private final Path path;
     private final @Nullable AsynchronousFileChannel descriptor;
 
-    private PinnedDirectory(Path real, Path path, @Nullable AsynchronousFileChannel descriptor) {
-        this.real = real;
+    private PinnedDirectory(Object identity, Path path, @Nullable AsynchronousFileChannel descriptor) {
+        this.identity = identity;
         this.path = path;
         this.descriptor = descriptor;
     }
 
     /** @throws IbidException {@code store/persistence-directory-locked} if this process has the store open */
     static PinnedDirectory open(Path directory) throws IOException {
-        Path real = directory.toRealPath();
-        if (!OPEN.add(real)) {
+        Object identity =
+                Objects.requireNonNullElse(FileStamp.require(directory).key(), directory);
+        if (!OPEN.add(identity)) {
             throw new IbidException(
                     ErrorCode.STORE_DIRECTORY_LOCKED,
                     "cannot open the store " + directory + ": it is open elsewhere in this process");
         }
         try {
-            return Files.isDirectory(DESCRIPTORS) ? pin(real, directory) : new PinnedDirectory(real, directory, null);
+            return Files.isDirectory(DESCRIPTORS)
+                    ? pin(identity, directory)
+                    : new PinnedDirectory(identity, directory, null);
         } catch (IOException | RuntimeException e) {
-            OPEN.remove(real);
+            OPEN.remove(identity);
             throw e;
         }
     }
 
     /** Java does not tell a descriptor's number, so it is searched for. If another thread has the directory open too, it stays unknown. */
-    private static PinnedDirectory pin(Path real, Path directory) throws IOException {
+    private static PinnedDirectory pin(Object identity, Path directory) throws IOException {
         AsynchronousFileChannel descriptor = AsynchronousFileChannel.open(directory, StandardOpenOption.READ);
         Path found = null;
         int matches = 0;
@@ -65,7 +70,7 @@ final class PinnedDirectory implements AutoCloseable {
         } catch (IOException | DirectoryIteratorException notReadable) {
             matches = 0;
         }
-        return new PinnedDirectory(real, found != null && matches == 1 ? found : directory, descriptor);
+        return new PinnedDirectory(identity, found != null && matches == 1 ? found : directory, descriptor);
     }
 
     private static boolean leadsTo(Path link, Path directory) {
@@ -92,9 +97,9 @@ final class PinnedDirectory implements AutoCloseable {
     @Override
     public void close() {
         try (descriptor) {
-            OPEN.remove(real);
+            OPEN.remove(identity);
         } catch (IOException cause) {
-            throw Failures.of(real, "close", cause);
+            throw Failures.of(path, "close", cause);
         }
     }
 }
