@@ -124,7 +124,7 @@ public final class DittoFactory {
             DittoLogger.opening();
             warnings.forEach(warning -> SdkLog.LOG.warn("System parameters of the configuration: {}", warning));
             OpenDatabase database =
-                    OpenDatabase.open(options(config).sharing(sharedKey).withParameters(parameters));
+                    OpenDatabase.openDevice(options(config).sharing(sharedKey).withParameters(parameters));
             if (trust != null) {
                 database.sync().trustServers(trust);
             }

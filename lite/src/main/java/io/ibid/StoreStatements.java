@@ -138,8 +138,9 @@ final class StoreStatements {
     }
 
     private DittoQueryResult runHere(String query, @Nullable Map<String, ?> arguments, ExecuteOptions options) {
-        try (Execution execution = database.execute(query, PlainValues.arguments(arguments), options)) {
-            return result(query, execution);
+        try {
+            return database.execute(
+                    query, PlainValues.arguments(arguments), options, execution -> result(query, execution));
         } catch (IbidException e) {
             throw DittoException.of(e);
         }

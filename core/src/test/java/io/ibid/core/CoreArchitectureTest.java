@@ -54,7 +54,7 @@ class CoreArchitectureTest {
         IMPORTS.put("live", List.of("store", "query", "value", "env"));
         IMPORTS.put("auth", List.of("query", "value", "env"));
         IMPORTS.put("channel", List.of("auth", "store", "value", "env"));
-        IMPORTS.put("attachment", List.of("auth", "channel", "store", "value", "env"));
+        IMPORTS.put("attachment", List.of("auth", "channel", "store", "storage", "value", "env"));
         IMPORTS.put(
                 "sync",
                 List.of(
@@ -75,6 +75,7 @@ class CoreArchitectureTest {
         IMPORTS.put("mesh", List.of("auth", "channel", "value", "env"));
         IMPORTS.put("revocation", List.of("auth", "channel", "store", "value", "env"));
         IMPORTS.put("redelivery", List.of("auth", "channel", "store", "crdt", "storage", "value", "env"));
+        IMPORTS.put("salvage", List.of("attachment", "sync", "store", "storage", "value", "env"));
         IMPORTS.put("settings", List.of("query", "value"));
         IMPORTS.put(
                 "database",
@@ -92,6 +93,7 @@ class CoreArchitectureTest {
                         "remote",
                         "revocation",
                         "route",
+                        "salvage",
                         "settings",
                         "storage",
                         "store",

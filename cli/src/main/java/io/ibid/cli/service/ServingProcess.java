@@ -6,6 +6,7 @@ import io.ibid.peer.logging.LogRotation;
 import io.ibid.peer.logging.LogRouter;
 import io.ibid.peer.runtime.Device;
 import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.server.Server;
 import io.ibid.server.ServerOptions;
 import java.nio.file.Path;
@@ -25,8 +26,9 @@ final class ServingProcess implements AutoCloseable {
     /** Opens the database. */
     ServingProcess(ServiceLifecycle lifecycle, String deviceName) {
         this.lifecycle = lifecycle;
-        this.database = lifecycle.own(OpenDatabase.open(lifecycle.main()));
-        if (!lifecycle.main().server()) {
+        DatabaseOptions options = lifecycle.main();
+        this.database = lifecycle.own(options.server() ? OpenDatabase.open(options) : OpenDatabase.openDevice(options));
+        if (!options.server()) {
             keepLog(database.directory().resolve(LogRouter.FOLDER));
         }
         database.mesh().introduce(Device.described(deviceName, PeerDescription.NO_METADATA));

@@ -1,6 +1,7 @@
 package io.ibid.core.attachment;
 
 import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.image.BlobTable;
@@ -18,17 +19,20 @@ public final class ContentCheck {
 
     private final BlobTable table;
     private final Blobs blobs;
+    private final boolean readsFiles;
     private final TreeHash hash = new TreeHash();
     private final List<Finding> findings = new ArrayList<>();
 
-    private ContentCheck(BlobTable table, Blobs blobs) {
+    /** @param readsFiles if not, only the length of a content's file is checked */
+    ContentCheck(BlobTable table, Blobs blobs, boolean readsFiles) {
+        this.readsFiles = readsFiles;
         this.table = table;
         this.blobs = blobs;
     }
 
     /** What is wrong, at most {@link DiskThreshold#CHECK_FINDINGS}; empty when nothing is. */
     public static List<Finding> run(BlobTable table, Blobs blobs) {
-        ContentCheck check = new ContentCheck(table, blobs);
+        ContentCheck check = new ContentCheck(table, blobs, true);
         check.all();
         return check.findings;
     }
@@ -51,7 +55,9 @@ public final class ContentCheck {
         } while (ChannelThreshold.ATTACHMENT_SCAN_ROWS.isReachedBy(page.size()));
     }
 
-    private @Nullable String problem(AttachmentId id, BlobTable.Head head) {
+    /** Null if the content is intact. */
+    @Nullable
+    String problem(AttachmentId id, BlobTable.Head head) {
         if (head.length() < 0 || ChannelThreshold.ATTACHMENT_BYTES.isExceededBy(head.length())) {
             return "its length of " + head.length() + " bytes is invalid";
         }
@@ -73,12 +79,18 @@ public final class ContentCheck {
             long length = blobs.length(id.toString());
             return length < 0 ? "its file is missing" : "its file has " + length + " bytes instead of " + head.length();
         }
+        if (head.isFile() && !readsFiles) {
+            return null;
+        }
         try (Content.Opened content = new Content(table, blobs, id, head, null).open()) {
             byte[] buffer = new byte[Shape.CHUNK_BYTES];
             for (int chunk = 0; chunk < shape.chunks(); chunk++) {
                 content.readChunk(chunk, buffer, 0);
             }
         } catch (IbidException e) {
+            if (e.code() == ErrorCode.STORE_BACKEND) {
+                throw e; // it tells nothing about this content
+            }
             return String.valueOf(e.getMessage());
         }
         return null;

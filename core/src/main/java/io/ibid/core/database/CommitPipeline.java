@@ -2,6 +2,7 @@ package io.ibid.core.database;
 
 import io.ibid.core.env.Offload;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.read.Published;
@@ -38,7 +39,7 @@ final class CommitPipeline {
         }
     }
 
-    /** Idle and Fsyncing alternate. Failed is final, and follows a failure from which the storage does not recover. */
+    /** Idle and Fsyncing alternate. Failed lasts until a salvage, and follows a failure from which the storage does not recover. */
     private sealed interface Phase {
         Phase IDLE = new Idle();
 
@@ -113,7 +114,9 @@ final class CommitPipeline {
                 keepUnconfirmed(group, failure);
             } else {
                 phase = new Phase.Failed(failure);
-                failWaiting(group, failure);
+                // A caller may repeat a write that has met a damaged file, but this one may have taken effect.
+                failWaiting(
+                        group, failure instanceof DamagedFileException ? ReadOnlyMode.unconfirmed(failure) : failure);
             }
             return;
         }
@@ -140,6 +143,17 @@ final class CommitPipeline {
         phase = Phase.IDLE;
         Decided unconfirmed = new Decided.Failed(ReadOnlyMode.unconfirmed(failure));
         group.forEach(entry -> entry.done.accept(unconfirmed));
+    }
+
+    /** A salvage has opened the storage again, which ends any failure. Unconfirmed entries are in the state that it has published, or lost. */
+    void restart() {
+        if (phase instanceof Phase.Fsyncing) {
+            throw new AssertionError("the storage was salvaged during an fsync");
+        }
+        phase = Phase.IDLE;
+        List<Entry> unconfirmed = nextGroup;
+        nextGroup = new ArrayList<>();
+        unconfirmed.forEach(entry -> finish(entry, entry.decided));
     }
 
     /** Fails the entries whose fsync has not reported back, which releases their snapshots. The loop has ended, so it never will. */

@@ -20,6 +20,7 @@ import io.ibid.core.remote.RoutedQueries;
 import io.ibid.core.revocation.Revocations;
 import io.ibid.core.route.Circuits;
 import io.ibid.core.route.Tunnels;
+import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.settings.Catalogue;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.settings.Parameters;
@@ -64,6 +65,7 @@ public final class Database {
     private final LoginChanges logins;
     private final ReadFailures readFailures;
     private final Trimming trimming;
+    private final DamageWatch damageWatch;
 
     /** Opens or creates the database on the environment's durable storage. Blocks; called before the loop runs. */
     public Database(Env env, DatabaseConfig config) {
@@ -182,6 +184,24 @@ public final class Database {
         this.logins = new LoginChanges(this, env, config, trimming);
         this.indexing = new Indexing(writer);
         writer.whenRecovered(indexing::resume);
+        this.damageWatch = new DamageWatch(this, env);
+        damageWatch.start();
+    }
+
+    /** Any thread. Lets a device salvage itself while it runs. The durable storage of its environment is this one, or a cache of it. */
+    public void salvageWith(SalvagingStorage storage) {
+        damageWatch.salvageWith(storage);
+    }
+
+    /** A salvage has changed documents without a commit. */
+    void onSalvaged() {
+        logins.reapply();
+        sync.resumeAfterSalvage();
+        liveQueries.readingChanged();
+    }
+
+    public DamageWatch damageWatch() {
+        return damageWatch;
     }
 
     /** Any thread. An app that lets EVICT discard undelivered changes wants no delivered ones kept either. */

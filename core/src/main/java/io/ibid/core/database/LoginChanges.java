@@ -90,6 +90,13 @@ final class LoginChanges {
         retryNow();
     }
 
+    /** A salvage may have brought back an earlier user, or documents that the login may not read. */
+    void reapply() {
+        if (newest != null && queue.isEmpty()) {
+            enqueue(newest);
+        }
+    }
+
     private void enqueue(Rights rights) {
         queue.add(new Queued(rights, Long.MAX_VALUE));
         updateAdmission();

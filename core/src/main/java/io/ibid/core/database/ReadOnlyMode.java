@@ -75,6 +75,11 @@ final class ReadOnlyMode {
         }
     }
 
+    /** A salvage has opened the storage again, which ends every cause but a broken invariant of the loop. */
+    void leaveAfterSalvage() {
+        cause.updateAndGet(known -> known instanceof IbidException ? null : known);
+    }
+
     /** The error for a write that begins now; null while the database accepts writes, or at least removals. */
     @Nullable
     IbidException rejection() {

@@ -325,8 +325,23 @@ public final class WritePath implements Writer {
 
     /** Any thread. Rejects all writes until the database is opened again, because an invariant is broken. */
     public void makeReadOnly(Throwable cause) {
-        readOnly.enter(
-                ReadOnlyMode.mayRecoverFrom(cause) ? new IllegalStateException(cause.getMessage(), cause) : cause);
+        boolean couldEnd = ReadOnlyMode.mayRecoverFrom(cause)
+                || (cause instanceof IbidException e && e.code() == ErrorCode.STORE_CORRUPT);
+        readOnly.enter(couldEnd ? new IllegalStateException(cause.getMessage(), cause) : cause);
+    }
+
+    /** Loop. Runs a task on the loop as holder of the write lock, once every earlier write is published or has failed. */
+    void runAlone(String who, Runnable task) {
+        request(new ExclusiveWrite(this, who, task));
+    }
+
+    /** In a task of {@link #runAlone}: continues from what a salvage has left in the storage. */
+    void restartAfterSalvage() {
+        store.reload();
+        lastCommit = store.head().commitId();
+        pipeline.restart();
+        readOnly.leaveAfterSalvage();
+        recoveryListeners.forEach(Runnable::run);
     }
 
     /** Any thread but the loop's. Makes the database read-only if its files are gone, which otherwise only the next write would notice. */
@@ -418,6 +433,38 @@ public final class WritePath implements Writer {
         IbidException closed = new IbidException(ErrorCode.STORE_CLOSED, "The database was closed");
         lock.close(write -> write.done(new Decided.Failed(closed)));
         pipeline.close(new IbidException(ErrorCode.STORE_CLOSED, UNCONFIRMED_AT_CLOSE));
+    }
+
+    private record ExclusiveWrite(WritePath path, String who, Runnable task) implements Write {
+        @Override
+        public Decision decision() {
+            throw new AssertionError(who + " decides nothing");
+        }
+
+        @Override
+        public boolean isShared() {
+            return false;
+        }
+
+        /** The detour through a worker puts it behind the loop's tasks for the earlier holders. */
+        @Override
+        public void granted() {
+            path.offload.run(() -> {}, failure -> path.pipeline.after(0, false, this::done));
+        }
+
+        @Override
+        public void done(Decided decided) {
+            if (decided instanceof Decided.Failed(IbidException cause) && cause.code() == ErrorCode.STORE_CLOSED) {
+                return;
+            }
+            path.timers.after(0, () -> {
+                try {
+                    task.run();
+                } finally {
+                    path.release();
+                }
+            });
+        }
     }
 
     /** A write for which no thread waits: when the lock is granted, a worker performs it. */

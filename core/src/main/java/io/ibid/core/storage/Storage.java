@@ -1,13 +1,15 @@
 package io.ibid.core.storage;
 
+import io.ibid.core.error.IbidException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * An ordered key-value store: atomic batches, snapshot reads, explicit durability.
  *
  * <p>Confinement: {@link #write} by one thread at a time (the holder of the write lock); {@link #sync} may run beside writes and
- * reads; snapshots are taken anywhere. All calls may block and may throw {@link io.ibid.core.error.IbidException} with
+ * reads; snapshots are taken anywhere. All calls may block and may throw {@link IbidException} with
  * {@code store/backend}.
  *
  * <p>A storage may recover from such a failure, as from a full disk. If it does, the batch of a failed write has had no effect. The batches
@@ -49,6 +51,24 @@ public interface Storage extends AutoCloseable {
      * that the next process finishes it after a crash. Any thread but the loop's.
      */
     default void erase(List<byte[]> keyPrefixes) {}
+
+    /**
+     * Reads every block of the files, also those whose values are dead.
+     *
+     * @throws IbidException {@code store/corrupt}, naming the first damaged file
+     */
+    default void verifyBlocks() {}
+
+    /** Sets who is told, on any thread, whenever a read, a write or background work meets damage. */
+    default void watchDamage(Consumer<IbidException> listener) {}
+
+    /** A sentence for each place at which opening the storage may have dropped acknowledged writes, such as a torn end of the journal. */
+    default List<String> doubts() {
+        return List.of();
+    }
+
+    /** Forgets what it has cached, because a salvage has changed the storage below it. Holder of the write lock. */
+    default void dropCache() {}
 
     /** The part of a scratch storage into which transactions spill. */
     default Storage forSpill() {

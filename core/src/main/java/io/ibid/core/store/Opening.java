@@ -1,5 +1,6 @@
 package io.ibid.core.store;
 
+import io.ibid.core.env.Clock;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.error.ErrorCode;
@@ -7,11 +8,14 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.Damage;
 import io.ibid.core.store.change.Parts;
 import io.ibid.core.store.decision.GeneratedId;
 import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.Recent;
 import io.ibid.core.store.image.Residence;
@@ -20,6 +24,7 @@ import io.ibid.core.store.image.Stubs;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
 import io.ibid.core.value.ByteWriter;
+import java.util.List;
 import org.slf4j.Logger;
 
 /**
@@ -33,7 +38,7 @@ import org.slf4j.Logger;
 record Opening(Names names, Image image, long lease, boolean isSettled) {
     private static final Logger LOG = Logs.of(Opening.class);
 
-    static Opening open(Storage storage, StoreIdentity identity, Randomness randomness) {
+    static Opening open(Storage storage, StoreIdentity identity, Clock clock, Randomness randomness) {
         Batch batch = new Batch();
         boolean settles = true;
         if (isNew(storage)) {
@@ -41,6 +46,7 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
         } else {
             Parts.recover(storage);
             settles = claim(storage, batch, identity, randomness);
+            listDoubts(storage, batch, clock);
         }
         if (settles) {
             settle(storage, batch, identity.residence());
@@ -91,6 +97,11 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
 
     private static boolean isNew(Storage storage) {
         try (Snapshot snapshot = storage.snapshot()) {
+            if (Metadata.isSalvaging(snapshot)) {
+                throw new IbidException(
+                        ErrorCode.STORE_CORRUPT,
+                        "Cannot open the store: a salvage of it was interrupted" + Damage.REMEDY);
+            }
             return !Metadata.checkFormat(snapshot);
         }
     }
@@ -105,6 +116,15 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
         Metadata.Identity made = new Metadata.Identity(
                 identity.databaseId(), identity.devicePublicKey(), GeneratedId.ofStore(randomness), 0);
         batch.put(Keys.meta(Keys.IDENTITY), made.encode());
+    }
+
+    private static void listDoubts(Storage storage, Batch batch, Clock clock) {
+        List<Loss> losses = storage.doubts().stream()
+                .map(doubt -> new Loss(Loss.DAMAGED, doubt))
+                .toList();
+        try (Snapshot snapshot = storage.snapshot()) {
+            LossTable.additions(snapshot, losses, clock.wallMs()).forEach(put -> put.writeTo(batch, 0));
+        }
     }
 
     /** Whether the store needs a new mark of its place at once, because it has none that fits. */
@@ -126,7 +146,10 @@ record Opening(Names names, Image image, long lease, boolean isSettled) {
                                 + " offer it all their documents again",
                         identity.databaseId());
             }
-            boolean isAnother = hasMoved || !found.belongsTo(identity.devicePublicKey());
+            // Remote peers may have seen the commits that are in doubt.
+            boolean isAnother = hasMoved
+                    || !found.belongsTo(identity.devicePublicKey())
+                    || !storage.doubts().isEmpty();
             if (isAnother) {
                 putIdentity(batch, identity, randomness);
                 batch.put(

@@ -21,7 +21,6 @@ import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.decision.Spill;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.Recent;
-import io.ibid.core.store.image.Residence;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.image.UndeliveredContents;
 import io.ibid.core.store.read.Published;
@@ -45,8 +44,9 @@ import org.jspecify.annotations.Nullable;
 public final class Store implements AutoCloseable {
 
     private final Storage storage;
-    private final Residence residence;
-    private final Names names;
+    private final StoreIdentity identity;
+    private final Randomness randomness;
+    private Names names;
     private final Clock wall;
     private final SystemRows systemRows = new SystemRows();
     private final Head head;
@@ -63,13 +63,14 @@ public final class Store implements AutoCloseable {
 
     private Store(
             Storage storage,
-            Residence residence,
+            StoreIdentity identity,
             Clock wall,
             Randomness randomness,
             Opening opening,
             long hardBoundMs) {
         this.storage = storage;
-        this.residence = residence;
+        this.identity = identity;
+        this.randomness = randomness;
         this.isSettled = opening.isSettled();
         this.names = opening.names();
         this.wall = wall;
@@ -94,8 +95,8 @@ public final class Store implements AutoCloseable {
      */
     public static Store open(
             Storage durable, StoreIdentity identity, Clock clock, Randomness randomness, long hardBoundMs) {
-        Opening opening = Opening.open(durable, identity, randomness);
-        return new Store(durable, identity.residence(), clock, randomness, opening, hardBoundMs);
+        Opening opening = Opening.open(durable, identity, clock, randomness);
+        return new Store(durable, identity, clock, randomness, opening, hardBoundMs);
     }
 
     /**
@@ -170,7 +171,7 @@ public final class Store implements AutoCloseable {
         }
         if (!isSettled) {
             // From here on the old mark would fit an older state than this.
-            Opening.settle(storage, new Batch(), residence);
+            Opening.settle(storage, new Batch(), identity.residence());
             isSettled = true;
         }
         Image before = head.newest().image();
@@ -224,6 +225,26 @@ public final class Store implements AutoCloseable {
         }
         Parts.recover(storage);
         return null;
+    }
+
+    /**
+     * Continues from what the storage holds after a salvage, and publishes that. On the loop, by the holder of the write lock, once every
+     * earlier write is published or has failed.
+     */
+    public void reload() {
+        storage.dropCache();
+        Opening opening = Opening.open(storage, identity, wall, randomness);
+        Published previous = head.newest();
+        Published last = published;
+        names = opening.names();
+        isSettled = opening.isSettled();
+        unfinished = null;
+        head.restartAt(
+                new Published(opening.image().withVersion(previous.image().version() + 1), systemRows),
+                opening.lease());
+        published = head.newest().acquire();
+        previous.close();
+        last.close();
     }
 
     /** Moves the head to the state after a change that the storage has taken. */

@@ -270,6 +270,19 @@ public final class SyncEngine {
         sessions.onNetworkChanged();
     }
 
+    /** Ends all sessions, and admits none until {@link #resumeAfterSalvage}. */
+    public void pauseForSalvage() {
+        sessions.setSalvaging(true);
+    }
+
+    /** The store may have a new id, and may have lost what remote peers have sent. */
+    public void resumeAfterSalvage() {
+        sessions.setSalvaging(false);
+        onStoreIdRenewed();
+        sessions.onNetworkChanged(); // the dialers have backed off meanwhile
+        status.scheduleRefresh();
+    }
+
     /** Called for each published commit, in order. */
     public void onCommit(Commit commit) {
         receivers.onCommit(commit);

@@ -61,6 +61,13 @@ public enum DiskThreshold implements Threshold {
     /** A check stops after this many findings, and a salvage prints no more lines; its report file has them all. */
     CHECK_FINDINGS(Range.limit(1_000)),
 
+    /** A device reads every block of a store up to this size when it opens it. A larger one is salvaged when it meets the damage. */
+    VERIFIED_STORE_BYTES(Range.tunable(2 << 20, 0, 16 << 10)),
+    /** The most that the copies of a store's damaged files take together. */
+    KEPT_DAMAGE_BYTES(Range.limit(64 << 20)),
+    /** How long a device keeps these copies. */
+    KEPT_DAMAGE_MS(Range.limit(30 * 24 * 3_600_000L)),
+
     /** The most that the keys and values of the local state may take together. */
     LOCAL_STATE_BYTES(Range.limit(64 << 20)),
     /** A failed write is blamed on a full disk when less than this is free. */

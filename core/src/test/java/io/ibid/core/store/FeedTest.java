@@ -14,7 +14,6 @@ import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.check.Check;
-import io.ibid.core.store.check.Rebuild;
 import io.ibid.core.store.check.SalvageReport;
 import io.ibid.core.store.decision.FeedWork;
 import io.ibid.core.store.image.FeedDefinition;
@@ -209,8 +208,7 @@ class FeedTest {
             assertThat(Check.run(snapshot).toString()).contains("it counts 1 events", "belongs to no outbox");
         }
 
-        MemoryStorage target = new MemoryStorage();
-        Rebuild.run(damaged, true, target, TestStore.identity(1), TestStore.randomness(2), new SalvageReport() {
+        TestStore.salvage(damaged, true, new SalvageReport() {
             @Override
             public void loss(String sentence) {
                 throw new AssertionError(sentence);
@@ -221,7 +219,7 @@ class FeedTest {
                 throw new AssertionError(document);
             }
         });
-        try (TestStore salvaged = new TestStore(1, target)) {
+        try (TestStore salvaged = new TestStore(1, damaged)) {
             salvaged.write(FeedWork.sweep(salvaged.store.head()));
             assertThat(pending(salvaged)).containsExactly(requery(1));
         }

@@ -8,7 +8,6 @@ import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.check.Check;
-import io.ibid.core.store.check.Rebuild;
 import io.ibid.core.store.check.SalvageReport;
 import io.ibid.core.store.decision.DeliveryStatus;
 import io.ibid.core.store.decision.HintFields;
@@ -72,9 +71,8 @@ class RebuildTest {
         }
     }
 
-    private MemoryStorage rebuild(MemoryStorage damaged, boolean isComplete) {
-        MemoryStorage target = new MemoryStorage();
-        Rebuild.run(damaged, isComplete, target, TestStore.identity(1), TestStore.randomness(2), new SalvageReport() {
+    private MemoryStorage rebuild(MemoryStorage target, boolean isComplete) {
+        TestStore.salvage(target, isComplete, new SalvageReport() {
             @Override
             public void loss(String sentence) {
                 losses.add(sentence);

@@ -12,14 +12,20 @@ import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.check.Check;
+import io.ibid.core.store.check.DamagedTables;
 import io.ibid.core.store.check.Finding;
+import io.ibid.core.store.check.Rebuild;
+import io.ibid.core.store.check.SalvageReport;
+import io.ibid.core.store.decision.GeneratedId;
 import io.ibid.core.store.decision.IndexWork;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.image.ChangeEntry;
 import io.ibid.core.store.image.ChangeScan;
+import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -74,6 +80,24 @@ public final class TestStore implements AutoCloseable {
                 return random.nextLong(bound);
             }
         };
+    }
+
+    /** Rebuilds the store of device 1 in place. */
+    static void salvage(MemoryStorage storage, boolean isComplete, SalvageReport report) {
+        DamageReport damage = new DamageReport();
+        if (!isComplete) {
+            damage.lose("any entry may be lost");
+        }
+        try (DamagedTables tables = new DamagedTables(storage, damage, report, 0)) {
+            Rebuild rebuild = new Rebuild(tables);
+            StoreIdentity own = identity(1);
+            rebuild.metadata(
+                    new Metadata.Identity(
+                            own.databaseId(), own.devicePublicKey(), GeneratedId.ofStore(randomness(2)), 0),
+                    rebuild.findHead());
+            rebuild.documents((document, commit) -> true);
+            rebuild.dropWhatCheckRefuses();
+        }
     }
 
     static final class TestClock implements Clock {

@@ -88,6 +88,13 @@ public final class DiskFolder implements Folder {
         return file;
     }
 
+    @Override
+    public OpenFile openSpare(String name) throws IOException {
+        requireInPlace();
+        Path path = directory.resolve(name);
+        return new DiskFile(path, new KnownFile(path), lost -> {});
+    }
+
     private void onLost(FilesLostException cause) {
         if (loss == null) {
             loss = cause;

@@ -3,8 +3,14 @@ package io.ibid.peer.engine;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.salvage.SortedFiles;
+import io.ibid.core.salvage.StoreFiles;
+import io.ibid.core.salvage.StoreSalvage;
+import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.Damage;
+import io.ibid.core.storage.file.KeptFiles;
+import io.ibid.core.storage.file.OpenFile;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.SortedSalvage;
 import io.ibid.core.storage.sorted.SortedStorage;
@@ -18,8 +24,6 @@ import java.nio.file.Path;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.ToLongBiFunction;
 import org.slf4j.Logger;
 
 /** Gives the core's {@link SortedStorage} a directory, threads and memory. */
@@ -59,12 +63,27 @@ public final class SortedEngine implements StoreEngine {
         return SortedStorage.scratch(DiskFolder.scratch(create(directory)), options(Profile.SMALL));
     }
 
-    /** Needs no {@code version}, because the names of the tables give their order. */
     @Override
-    public boolean salvage(
-            Path directory, Storage target, ToLongBiFunction<byte[], byte[]> version, Consumer<String> report)
-            throws IOException {
-        return SortedSalvage.copy(new DiskFolder(directory), cipher, target, report);
+    public void salvage(Path damaged, Path target, StoreSalvage salvage) throws IOException {
+        DiskFolder copy = new DiskFolder(create(target));
+        for (String name : new DiskFolder(damaged).names()) {
+            if (Files.isRegularFile(damaged.resolve(name)) && !KeptFiles.isKept(name)) {
+                Files.copy(damaged.resolve(name), target.resolve(name));
+                try (OpenFile file = copy.open(name)) {
+                    file.force();
+                }
+            }
+        }
+        SortedSalvage.repair(copy, options(Profile.SMALL), salvage.damage(), Batch::new);
+        KeptFiles.delete(copy);
+        try (Storage storage = open(target, Profile.SMALL)) {
+            salvage.finish(storage);
+        }
+    }
+
+    @Override
+    public StoreFiles repairedInPlace(Path directory, Profile profile) {
+        return new SortedFiles(new DiskFolder(create(directory)), cipher, () -> options(profile), opened -> {});
     }
 
     private StoreOptions options(Profile profile) {

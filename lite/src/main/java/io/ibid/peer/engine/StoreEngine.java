@@ -1,11 +1,12 @@
 package io.ibid.peer.engine;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.salvage.StoreFiles;
+import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.storage.Storage;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.function.Consumer;
-import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Keeps a {@link Storage} in a directory. Thread-safe. */
 public interface StoreEngine {
@@ -23,13 +24,14 @@ public interface StoreEngine {
     Storage scratch(Path directory);
 
     /**
-     * Copies what can be read of a damaged storage, and leaves its files as they are.
+     * Creates a store with what can be read of a damaged one, and finishes the salvage on it. Leaves the damaged files as they are.
      *
-     * @param target empty
-     * @param version of a key and its value, a number that is greater for newer values
-     * @param report takes a sentence for each loss
-     * @return whether the target holds a state that the storage once had. If not, entries may be missing or outdated anywhere
+     * @param target absent or empty
      */
-    boolean salvage(Path directory, Storage target, ToLongBiFunction<byte[], byte[]> version, Consumer<String> report)
-            throws IOException;
+    void salvage(Path damaged, Path target, StoreSalvage salvage) throws IOException;
+
+    /** The store as a device keeps it, if this engine can repair it in place; else null. */
+    default @Nullable StoreFiles repairedInPlace(Path directory, Profile profile) {
+        return null;
+    }
 }

@@ -10,6 +10,7 @@ import io.ibid.core.query.data.Warning;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.runtime.statement.MemoryContention;
+import io.ibid.peer.runtime.statement.SalvageRetry;
 import io.ibid.peer.runtime.thread.Loop;
 import java.lang.ref.WeakReference;
 import java.util.List;
@@ -58,6 +59,7 @@ public final class Observer implements AutoCloseable {
 
     private final String text;
     private final Evaluation evaluation;
+    private final SalvageRetry salvageRetry;
     private final MemoryAccount results;
     private final Listener listener;
     private final Loop loop;
@@ -70,10 +72,17 @@ public final class Observer implements AutoCloseable {
 
     /** @param results accounts for the rows of a query that was run, while the listener has them */
     Observer(
-            String text, Evaluation evaluation, MemoryAccount results, Listener listener, Loop loop, Executor threads) {
+            String text,
+            Evaluation evaluation,
+            SalvageRetry salvageRetry,
+            MemoryAccount results,
+            Listener listener,
+            Loop loop,
+            Executor threads) {
         this.text = text;
         this.results = results;
         this.evaluation = evaluation;
+        this.salvageRetry = salvageRetry;
         this.listener = listener;
         this.loop = loop;
         this.threads = threads;
@@ -121,7 +130,7 @@ public final class Observer implements AutoCloseable {
         lastKept = new WeakReference<>(kept);
         Delivery delivery;
         try {
-            delivery = fetch(kept);
+            delivery = salvageRetry.run(() -> fetch(kept));
         } catch (RuntimeException | Error e) {
             if (!closed) {
                 listener.failed(text, e);

@@ -7,6 +7,7 @@ import io.ibid.core.query.Statement;
 import io.ibid.core.value.Value;
 import io.ibid.peer.platform.MainThread;
 import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.peer.runtime.statement.SalvageRetry;
 import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.thread.DatabaseThreads;
 import io.ibid.peer.runtime.thread.StatementThread;
@@ -16,8 +17,10 @@ final class Observers {
     private final Database database;
     private final Statements statements;
     private final DatabaseThreads threads;
+    private final SalvageRetry salvageRetry;
 
-    Observers(Database database, Statements statements, DatabaseThreads threads) {
+    Observers(Database database, Statements statements, DatabaseThreads threads, SalvageRetry salvageRetry) {
+        this.salvageRetry = salvageRetry;
         this.database = database;
         this.statements = statements;
         this.threads = threads;
@@ -34,6 +37,7 @@ final class Observers {
         Observer observer = new Observer(
                 text,
                 () -> statements.read(observed, arguments, how),
+                salvageRetry,
                 database.memory().of(MemoryUse.RESULTS),
                 listener,
                 threads.loop(),

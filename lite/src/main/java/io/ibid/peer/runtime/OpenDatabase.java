@@ -14,6 +14,7 @@ import io.ibid.core.query.execution.Procedures;
 import io.ibid.core.query.execution.Settings;
 import io.ibid.core.query.plan.StatementOptions;
 import io.ibid.core.revocation.Revocations;
+import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.settings.ParameterValues;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -44,6 +45,7 @@ import io.ibid.peer.runtime.statement.Execution;
 import io.ibid.peer.runtime.statement.IndexStatements;
 import io.ibid.peer.runtime.statement.LocalWriter;
 import io.ibid.peer.runtime.statement.Rights;
+import io.ibid.peer.runtime.statement.SalvageRetry;
 import io.ibid.peer.runtime.statement.Statements;
 import io.ibid.peer.runtime.statement.StoredSettings;
 import io.ibid.peer.runtime.statement.TransactionOptions;
@@ -92,6 +94,7 @@ public final class OpenDatabase implements AutoCloseable {
     private final Transport transport;
     private final Database database;
     private final Statements statements;
+    private final SalvageRetry salvageRetry;
     private final Observers observers;
     private final SyncControl sync;
     private final Mesh mesh;
@@ -114,9 +117,24 @@ public final class OpenDatabase implements AutoCloseable {
      *     {@code store/backend}, naming the directory
      */
     public static OpenDatabase open(DatabaseOptions options) {
-        DatabaseDirectory directory = new DatabaseDirectory(options);
+        return open(options, new DatabaseDirectory(options));
+    }
+
+    /** As {@link #open}, for a device without an operator: it salvages a damaged store, now and while it runs. */
+    public static OpenDatabase openDevice(DatabaseOptions options) {
+        return open(options, new DatabaseDirectory(options, DatabaseDirectory.OnDamage.SALVAGE));
+    }
+
+    private static OpenDatabase open(DatabaseOptions options, DatabaseDirectory directory) {
         try {
-            return new OpenDatabase(options, directory);
+            SalvagingStorage salvaging = directory.salvaging();
+            if (salvaging == null) {
+                return new OpenDatabase(options, directory);
+            }
+            OpenDatabase opened =
+                    salvaging.openSalvaged(directory.durable(), () -> new OpenDatabase(options, directory));
+            opened.database.salvageWith(salvaging);
+            return opened;
         } catch (Throwable e) {
             directory.close();
             throw e;
@@ -166,7 +184,9 @@ public final class OpenDatabase implements AutoCloseable {
                 calls,
                 this::closedError,
                 new Rights(options.server(), options.directory() == null));
-        this.observers = new Observers(database, statements, threads);
+        this.salvageRetry =
+                new SalvageRetry(database.damageWatch(), loop, () -> isClosed() || statements.isPartOfTransaction());
+        this.observers = new Observers(database, statements, threads, salvageRetry);
         this.attachments = new AttachmentStore(database, loop, calls, this::closedError, statements::refuseNesting);
         this.diskQuota = new DiskQuotaControl(database.writer().quota(), directory, attachments);
         this.feeds = new FeedStore(database, loop, calls, this::closedError);
@@ -270,6 +290,15 @@ public final class OpenDatabase implements AutoCloseable {
      */
     public Execution execute(String text, Value.Struct arguments, ExecuteOptions how) {
         return statements.execute(text, arguments, how);
+    }
+
+    /** Runs one statement and reads its result. If that meets damage, it runs again after the device's salvage. */
+    public <T> T execute(String text, Value.Struct arguments, ExecuteOptions how, Function<Execution, T> reader) {
+        return salvageRetry.run(() -> {
+            try (Execution execution = execute(text, arguments, how)) {
+                return reader.apply(execution);
+            }
+        });
     }
 
     /** As {@link #execute}, without waiting for the disk; see {@link Statements#begin}. */

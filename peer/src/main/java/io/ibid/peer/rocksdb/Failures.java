@@ -4,6 +4,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.file.Damage;
+import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,8 +32,7 @@ final class Failures {
         // The user chooses the path, so no word in it may count.
         String words = message.replace(directory.toString(), "");
         if (code == Status.Code.Corruption || code == Status.Code.NotFound || isEmptyTable(words)) {
-            return new IbidException(
-                    ErrorCode.STORE_CORRUPT,
+            return new DamagedFileException(
                     "cannot " + action + " the store " + directory + ": " + file(words) + " is damaged (" + message
                             + ")" + Damage.REMEDY,
                     cause);
@@ -62,6 +62,11 @@ final class Failures {
                 ? new PermanentStorageException(
                         failure.getMessage() + "; remove the cause, and open the database again", cause)
                 : failure;
+    }
+
+    /** The Java binding has no code for RocksDB's PathNotFound. */
+    static boolean isMissingFile(RocksDBException cause) {
+        return String.valueOf(cause.getMessage()).contains("No such file");
     }
 
     /** Nothing else about a file keeps it from being mapped for an invalid argument. */

@@ -1,5 +1,6 @@
 package io.ibid.peer.rocksdb;
 
+import io.ibid.core.env.Logs;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.journal.Journal;
 import io.ibid.peer.disk.DiskFolder;
@@ -15,6 +16,7 @@ import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
+import org.slf4j.Logger;
 
 /**
  * Writes each batch to the journal and to RocksDB, whose own log is off.
@@ -24,6 +26,8 @@ import org.rocksdb.WriteBatch;
  * that position are written again. Each once, because a key that is removed once must have been put once.
  */
 final class JournalledWrites implements Writes, Journal.Home {
+
+    private static final Logger LOG = Logs.of(JournalledWrites.class);
 
     /** Writes resume once the journal can take this much, so that a disk with a few free bytes still counts as full. */
     private static final int RESUME_BYTES = 128 << 10;
@@ -71,6 +75,7 @@ final class JournalledWrites implements Writes, Journal.Home {
             } else if (Flushes.haveRoom(directory, database)) { // on a full disk the store still opens for reading
                 checkpoint();
             }
+            journal.doubts().forEach(doubt -> LOG.warn("In the store {}, {}", directory, doubt));
         } catch (IOException | RuntimeException cause) {
             close();
             throw cause;
@@ -162,6 +167,11 @@ final class JournalledWrites implements Writes, Journal.Home {
     @Override
     public long syncs() {
         return journal.syncs() + notedIngested.get();
+    }
+
+    @Override
+    public List<String> doubts() {
+        return journal.doubts();
     }
 
     @Override

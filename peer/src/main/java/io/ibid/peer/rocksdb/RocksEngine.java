@@ -2,6 +2,7 @@ package io.ibid.peer.rocksdb;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.Damage;
 import io.ibid.peer.engine.Profile;
@@ -9,8 +10,6 @@ import io.ibid.peer.engine.StoreEngine;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Consumer;
-import java.util.function.ToLongBiFunction;
 
 /**
  * What ibid-peer adds to ibid-lite. {@code StoreKind} loads this class by its name, which works in a merged jar without service files. It
@@ -37,9 +36,11 @@ public final class RocksEngine implements StoreEngine {
     }
 
     @Override
-    public boolean salvage(
-            Path directory, Storage target, ToLongBiFunction<byte[], byte[]> version, Consumer<String> report)
-            throws IOException {
-        return new StorageSalvage(directory, target, version, report).run();
+    public void salvage(Path damaged, Path target, StoreSalvage salvage) throws IOException {
+        try (RocksStorage storage = new RocksStorage(target, Profile.SMALL)) {
+            new StorageSalvage(damaged, storage, salvage.damage()).run();
+            salvage.finish(storage);
+            storage.compactAll();
+        }
     }
 }

@@ -8,6 +8,7 @@ import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.DamageAlarm;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.disk.DurableDirectory;
@@ -23,7 +24,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -56,6 +59,7 @@ public final class RocksStorage implements Storage {
     private final MergeDeferral merges;
     private final StoreSize size;
     private final Gate gate;
+    private final DamageAlarm alarm = new DamageAlarm();
     private final Set<RocksSnapshot> snapshots = ConcurrentHashMap.newKeySet();
 
     private final AtomicBoolean isHalted = new AtomicBoolean();
@@ -253,6 +257,39 @@ public final class RocksStorage implements Storage {
         }
     }
 
+    @Override
+    public void verifyBlocks() {
+        gate.enter();
+        try {
+            database.verifyChecksum();
+        } catch (RocksDBException cause) {
+            throw failure("read", cause);
+        } finally {
+            gate.leave();
+        }
+    }
+
+    @Override
+    public void watchDamage(Consumer<IbidException> listener) {
+        alarm.listen(listener);
+    }
+
+    @Override
+    public List<String> doubts() {
+        return writes.doubts();
+    }
+
+    /** Leaves one version of each key. A salvage has put and removed keys in a way after which {@link Batch.RemoveOnce} is not safe. */
+    void compactAll() {
+        checkpoint();
+        try (CompactRangeOptions options = new CompactRangeOptions()
+                .setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized)) {
+            database.compactRange(database.getDefaultColumnFamily(), null, null, options);
+        } catch (RocksDBException cause) {
+            throw failure("compact", cause);
+        }
+    }
+
     /** For the reclaimer and the eraser, which stay outside the gate: closing stops them by itself. */
     private void checkpoint() {
         checkWritable();
@@ -278,7 +315,7 @@ public final class RocksStorage implements Storage {
             if (cause.code() == ErrorCode.STORE_CORRUPT) {
                 defect = cause;
             }
-            throw cause;
+            throw alarm.pass(cause);
         } finally {
             gate.leave();
         }
@@ -416,7 +453,7 @@ public final class RocksStorage implements Storage {
     }
 
     IbidException failure(String action, RocksDBException cause) {
-        return Failures.of(directory, action, cause);
+        return alarm.pass(Failures.of(directory, action, cause));
     }
 
     private void checkWritable() {

@@ -2,21 +2,25 @@ package io.ibid.peer.rocksdb;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.Damage;
+import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.storage.journal.Journal;
 import io.ibid.core.store.check.BatchedWrites;
+import io.ibid.core.store.check.Rebuild;
 import io.ibid.peer.disk.DiskFolder;
+import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.engine.Profile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
-import java.util.function.ToLongBiFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Options;
@@ -24,42 +28,33 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Copies what can be read of a damaged {@link RocksStorage} into another storage, and leaves its files as they are. One use.
+ * Copies what can be read of a damaged {@link RocksStorage} into another storage, and changes none of its files but a useless {@code CURRENT}. One use.
  *
  * <p>Each SST file is read by itself, so that a damaged one hides nothing of the others. RocksDB, opened read-only, says for each key found
  * there what its current value is, or that it was removed. Where it cannot, because the manifest or a newer block is damaged, the newest
- * readable version is taken. The journal follows, up to its first damaged block.
+ * readable version is taken. The whole entries of the journal follow.
  */
-public final class StorageSalvage {
+final class StorageSalvage {
     private final Path directory;
     private final Storage target;
-    private final ToLongBiFunction<byte[], byte[]> version;
-    private final Consumer<String> report;
+    private final DamageReport report;
     private final FileLengths lengths;
 
     /** Up to where the SST files hold the journal's entries. */
     private long position;
 
-    private boolean areTablesWhole = true;
-
-    /**
-     * @param target empty
-     * @param version of a key and its value, a number that is greater for newer values; of equal ones that of the later file wins
-     * @param report takes a sentence for each loss
-     */
-    public StorageSalvage(
-            Path directory, Storage target, ToLongBiFunction<byte[], byte[]> version, Consumer<String> report) {
+    /** @param target empty */
+    StorageSalvage(Path directory, Storage target, DamageReport report) {
         this.directory = directory;
         this.target = target;
-        this.version = version;
         this.report = report;
         this.lengths = new FileLengths(directory);
     }
 
-    /** Returns whether the target holds a state that the storage once had. If not, entries may be missing or outdated anywhere. */
-    public boolean run() throws IOException {
+    void run() throws IOException {
         NativeLibrary.load();
         reportDamage(lengths::load);
+        repairPointerToManifest();
         try (Settings settings = new Settings(Profile.SMALL)) {
             // A mapped file that is too short would end the process.
             Options options = settings.options.setAllowMmapReads(false).setParanoidChecks(false);
@@ -69,13 +64,47 @@ public final class StorageSalvage {
                 }
             }
         }
-        Journal.salvage(
-                        new DiskFolder(directory),
-                        lengths.noted(),
-                        position,
-                        (entry, behind) -> target.write(BatchForm.read(entry)))
-                .forEach(report);
-        return areTablesWhole;
+        boolean areTablesWhole = !report.hasLosses();
+        Journal.Replay replay = (entry, behind) -> replay(BatchForm.read(entry), areTablesWhole);
+        Journal.salvage(new DiskFolder(directory), lengths.noted(), false, position, replay, report);
+    }
+
+    /** If the newest position is lost with its block, the journal is replayed from too early, and must not undo what the tables hold. */
+    private void replay(Batch batch, boolean areTablesWhole) {
+        Batch newer = new Batch();
+        try (Snapshot copied = target.snapshot()) {
+            for (Batch.Operation operation : batch.operations()) {
+                if (areTablesWhole
+                        || !(operation instanceof Batch.Put put)
+                        || !isOutdated(put.key(), put.value(), copied.get(put.key()))) {
+                    newer.add(operation);
+                }
+            }
+        }
+        target.write(newer);
+    }
+
+    private static boolean isOutdated(byte[] key, byte[] value, byte @Nullable [] other) {
+        return other != null && Rebuild.version(key, other) > Rebuild.version(key, value);
+    }
+
+    /** RocksDB deletes a manifest once CURRENT names the next, so a single one is the right one. */
+    private void repairPointerToManifest() throws IOException {
+        List<String> manifests = new DiskFolder(directory)
+                .names().stream()
+                        .filter(name -> name.matches("MANIFEST-[0-9]+"))
+                        .toList();
+        if (manifests.size() != 1) {
+            return;
+        }
+        Path current = directory.resolve("CURRENT");
+        byte[] pointer = (manifests.getFirst() + "\n").getBytes(StandardCharsets.ISO_8859_1);
+        if (!Files.exists(current)
+                || Files.size(current) != pointer.length
+                || !Arrays.equals(Files.readAllBytes(current), pointer)) {
+            report.note("the file CURRENT is damaged or missing, and was written again");
+            DurableFile.write(current, pointer, false);
+        }
     }
 
     private interface Step {
@@ -91,7 +120,7 @@ public final class StorageSalvage {
             if (e.code() != ErrorCode.STORE_CORRUPT) {
                 throw e;
             }
-            report.accept(Damage.withoutRemedy(e));
+            report.note(Damage.withoutRemedy(e));
             return false;
         }
     }
@@ -102,10 +131,11 @@ public final class StorageSalvage {
             try {
                 return RocksDB.openReadOnly(options, directory.toString());
             } catch (RocksDBException e) {
-                report.accept("RocksDB cannot open the store: " + e.getMessage());
+                requireDamage(e);
+                report.note("RocksDB cannot open the store: " + e.getMessage());
             }
         }
-        tablesDamaged("read the SST files without their manifest: documents that were evicted long ago may be back");
+        report.lose("read the SST files without their manifest: documents that were evicted long ago may be back");
         return null;
     }
 
@@ -126,42 +156,60 @@ public final class StorageSalvage {
     }
 
     private void copy(Path file, Options options, @Nullable RocksDB database) {
+        String name = file.getFileName().toString();
         BatchedWrites writes = new BatchedWrites(target);
         try (Snapshot copied = target.snapshot()) {
-            int damagedBlocks = TableSalvage.read(file, options, (key, value) -> {
-                if (Reserved.holds(key)) {
-                    position = Math.max(position, ByteBuffer.wrap(value).getLong());
-                    return;
-                }
-                byte[] current = currentValue(key, value, database, copied);
-                if (current != null) {
-                    writes.batch().put(key, current);
-                }
-            });
-            if (damagedBlocks > 0) {
-                tablesDamaged("dropped " + damagedBlocks + " damaged blocks of the file " + file.getFileName());
-            }
+            TableSalvage.read(
+                    file,
+                    options,
+                    (key, value) -> {
+                        if (Reserved.holds(key)) {
+                            position = Math.max(position, ByteBuffer.wrap(value).getLong());
+                            return;
+                        }
+                        byte[] other = copied.get(key);
+                        byte[] current = currentValue(key, value, database, other);
+                        if (current != null && !Arrays.equals(current, other)) {
+                            writes.batch().put(key, current);
+                        }
+                    },
+                    (after, before) -> {
+                        report.blame(name);
+                        report.lose("dropped damaged blocks of the file " + name, after, before);
+                    });
         } catch (RocksDBException e) {
-            tablesDamaged("dropped the file " + file.getFileName() + ", which cannot be read: " + e.getMessage());
+            if (Files.exists(file)) {
+                requireDamage(e);
+            }
+            report.blame(name);
+            report.lose("dropped the file " + name + ", which cannot be read: " + e.getMessage());
         }
         writes.flush();
     }
 
-    /** Null when the key was removed. */
-    private byte @Nullable [] currentValue(byte[] key, byte[] found, @Nullable RocksDB database, Snapshot copied) {
+    /** Throws if the failure may pass, as that of an I/O error. A file that the manifest names and the directory lacks is damage. */
+    private void requireDamage(RocksDBException failure) {
+        IbidException explained = Failures.of(directory, "salvage", failure);
+        if (explained.code() != ErrorCode.STORE_CORRUPT && !Failures.isMissingFile(failure)) {
+            throw explained;
+        }
+    }
+
+    /**
+     * Null when the key was removed.
+     *
+     * @param other what an earlier file has had for the key
+     */
+    private byte @Nullable [] currentValue(
+            byte[] key, byte[] found, @Nullable RocksDB database, byte @Nullable [] other) {
         if (database != null) {
             try {
                 return database.get(key);
-            } catch (RocksDBException damaged) { // reported when that file is copied
-                areTablesWhole = false;
+            } catch (RocksDBException damaged) {
+                requireDamage(damaged);
+                report.addLostFirstBytes(new byte[] {key[0]}); // the damaged file is named when it is copied
             }
         }
-        byte[] other = copied.get(key);
-        return other != null && version.applyAsLong(key, other) > version.applyAsLong(key, found) ? other : found;
-    }
-
-    private void tablesDamaged(String loss) {
-        areTablesWhole = false;
-        report.accept(loss);
+        return isOutdated(key, found, other) ? other : found;
     }
 }

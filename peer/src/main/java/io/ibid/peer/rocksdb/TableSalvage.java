@@ -9,6 +9,7 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
+import org.rocksdb.Status;
 
 /** Reads the entries of one SST file, around blocks that are damaged. RocksDB's reader does not show removals. One use. */
 final class TableSalvage {
@@ -26,19 +27,19 @@ final class TableSalvage {
     /**
      * Hands on each readable key with its value, in order.
      *
-     * @return how many damaged blocks were skipped
+     * @param gap gets a key before or in each damaged block, and one behind it; empty at the ends of the file
      * @throws RocksDBException when the file is missing or its index is unreadable
      */
-    static int read(Path file, Options options, BiConsumer<byte[], byte[]> entry) throws RocksDBException {
+    static void read(Path file, Options options, BiConsumer<byte[], byte[]> entry, BiConsumer<byte[], byte[]> gap)
+            throws RocksDBException {
         try (SstFileReader reader = new SstFileReader(options);
                 ReadOptions reading = new ReadOptions()) {
             reader.open(file.toString());
-            return new TableSalvage(reader, reading).readAll(entry);
+            new TableSalvage(reader, reading).readAll(entry, gap);
         }
     }
 
-    private int readAll(BiConsumer<byte[], byte[]> entry) {
-        int damagedBlocks = 0;
+    private void readAll(BiConsumer<byte[], byte[]> entry, BiConsumer<byte[], byte[]> gap) throws RocksDBException {
         byte[] reached = {};
         while (reached != null) {
             String failure;
@@ -48,14 +49,32 @@ final class TableSalvage {
                     entry.accept(reached, entries.value());
                 }
                 failure = failureOf(entries);
+                throwUnlessDamage(entries);
             }
             if (failure == null) {
                 break;
             }
-            damagedBlocks++;
-            reached = keyBehind(failure, reached);
+            byte[] before = reached;
+            reached = keyBehind(failure, before);
+            gap.accept(before, reached == null ? new byte[0] : firstKeyFrom(reached));
         }
-        return damagedBlocks;
+    }
+
+    private byte[] firstKeyFrom(byte[] key) {
+        try (SstFileReaderIterator entries = iteratorAt(key)) {
+            return entries.isValid() ? entries.key() : key;
+        }
+    }
+
+    /** An I/O error may pass, and must not cost a block. */
+    private static void throwUnlessDamage(SstFileReaderIterator entries) throws RocksDBException {
+        try {
+            entries.status();
+        } catch (RocksDBException failure) {
+            if (failure.getStatus() != null && failure.getStatus().getCode() == Status.Code.IOError) {
+                throw failure;
+            }
+        }
     }
 
     /**

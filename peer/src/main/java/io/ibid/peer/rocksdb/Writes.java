@@ -28,6 +28,11 @@ interface Writes extends Closeable {
 
     long syncs();
 
+    /** As {@link io.ibid.core.storage.Storage#doubts}. */
+    default List<String> doubts() {
+        return List.of();
+    }
+
     /** What the journal takes on disk. */
     long journalBytes();
 

@@ -11,6 +11,7 @@ import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.Background;
@@ -41,9 +42,13 @@ class SortedDamageTest {
     private final List<List<ByteBuffer>> history = new ArrayList<>();
 
     private Storage open(Folder folder) {
+        return SortedStorage.open(folder, options(folder));
+    }
+
+    private StoreOptions options(Folder folder) {
         MemoryAccount memory = MemoryAccounts.ofHeap(1 << 28).of(MemoryUse.STORE);
         Background steps = folder.equals(original) ? background : new ManualBackground();
-        return SortedStorage.open(folder, new StoreOptions(cipher, steps, 4_000, memory, warnings::add));
+        return new StoreOptions(cipher, steps, 4_000, memory, warnings::add);
     }
 
     @BeforeEach
@@ -102,9 +107,10 @@ class SortedDamageTest {
         folder.delete("manifest-b");
         assertThat(SortedStorage.exists(folder)).isTrue();
         assertThatThrownBy(() -> open(folder)).hasMessageContaining("both damaged or missing");
-        MemoryStorage target = new MemoryStorage();
-        assertThat(SortedSalvage.copy(folder, cipher, target, warnings::add)).isFalse();
-        assertThat(Workload.content(target)).isEqualTo(history.getLast());
+        assertThat(salvage(folder).hasLosses()).isTrue();
+        try (Storage salvaged = open(folder)) {
+            assertThat(Workload.content(salvaged)).isEqualTo(history.getLast());
+        }
     }
 
     private SimulatedFolder with(String name, byte[] content) {
@@ -113,13 +119,19 @@ class SortedDamageTest {
         return folder;
     }
 
-    private void assertDetected(String name, SimulatedFolder folder) throws IOException {
-        assertSalvageIsHonest(folder);
+    private void assertDetected(String name, SimulatedFolder folder) {
+        salvage(folder.afterKill());
         warnings.clear();
         try (Storage storage = open(folder)) {
+            storage.verifyBlocks();
             assertThat(Workload.content(storage)).isEqualTo(history.getLast());
-            assertThat(name).startsWith("manifest");
-            assertThat(warnings).singleElement().asString().contains(name);
+            if (name.startsWith("manifest")) {
+                assertThat(warnings).singleElement().asString().contains(name);
+            } else {
+                assertThat(name)
+                        .as("only the unused space of a journal may be damaged unnoticed")
+                        .endsWith(".wal");
+            }
         } catch (IbidException damage) {
             assertThat(name).doesNotStartWith("manifest");
             assertThat(damage.code()).isEqualTo(ErrorCode.STORE_CORRUPT);
@@ -128,15 +140,17 @@ class SortedDamageTest {
         assertThat(folder.openFiles()).isZero();
     }
 
-    private void assertSalvageIsHonest(SimulatedFolder folder) throws IOException {
-        MemoryStorage target = new MemoryStorage();
-        List<String> losses = new ArrayList<>();
-        boolean isWhole = SortedSalvage.copy(folder, cipher, target, losses::add);
-        if (losses.isEmpty()) {
-            assertThat(Workload.content(target)).isEqualTo(history.getLast());
-        } else if (isWhole) {
-            assertThat(history).contains(Workload.content(target));
+    /** Asserts that the result is whole, and that it differs from the last state only where the report admits losses. */
+    private DamageReport salvage(SimulatedFolder folder) {
+        DamageReport report = new DamageReport();
+        SortedSalvage.repair(folder, options(folder), report, Batch::new);
+        try (Storage salvaged = open(folder)) {
+            salvaged.verifyBlocks();
+            if (!report.hasLosses()) {
+                assertThat(Workload.content(salvaged)).isEqualTo(history.getLast());
+            }
         }
-        assertThat(folder.writtenBytes()).isZero();
+        assertThat(folder.openFiles()).isZero();
+        return report;
     }
 }

@@ -1,11 +1,13 @@
 package io.ibid.core.storage.cache;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,6 +99,26 @@ public final class CachedStorage implements Storage {
     @Override
     public void erase(List<byte[]> keyPrefixes) {
         storage.erase(keyPrefixes);
+    }
+
+    @Override
+    public void verifyBlocks() {
+        storage.verifyBlocks();
+    }
+
+    @Override
+    public void watchDamage(Consumer<IbidException> listener) {
+        storage.watchDamage(listener);
+    }
+
+    @Override
+    public List<String> doubts() {
+        return storage.doubts();
+    }
+
+    @Override
+    public void dropCache() {
+        cache.end(cache.beginBulkWrite());
     }
 
     @Override

@@ -9,6 +9,9 @@ public final class Damage {
     public static final String REMEDY =
             "; run ibid check --salvage on the closed folder to recover the intact data, or restore it from a backup";
 
+    /** Ends the sentence about damage that a salvage has undone. */
+    public static final String CORRECTED = "; the flipped bit was corrected, and cost no data";
+
     private Damage() {}
 
     /** The message of an error about damage, for whoever is applying the remedy already. */

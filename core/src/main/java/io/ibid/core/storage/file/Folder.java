@@ -17,6 +17,11 @@ public interface Folder {
     /** Opens a file, and creates it if it is absent. */
     OpenFile open(String name) throws IOException;
 
+    /** As {@link #open}, for a file that no confirmed write depends on, so that others may remove it. */
+    default OpenFile openSpare(String name) throws IOException {
+        return open(name);
+    }
+
     /** Deletes a file if it exists. */
     void delete(String name) throws IOException;
 

@@ -4,10 +4,10 @@ import io.ibid.core.platform.ArrayViews;
 import io.ibid.core.platform.Crc32c;
 
 /**
- * The unit of a journal's files: what a disk writes whole or not at all.
+ * The unit of a journal's files: a sector, which most disks write whole or not at all.
  *
  * <p>So a block that a power cut has kept from the disk is what was there before: zeros, or a block of earlier use that still fits its
- * checksum. One that is neither has been damaged. Layout: checksum of everything behind it (4 bytes), how many blocks before this one
+ * checksum. One that is neither is torn or damaged. Layout: checksum of everything behind it (4 bytes), how many blocks before this one
  * the first lies that was not certain to be on disk when this one was written (4), number (8), content.
  *
  * <p>Numbers are never given twice. A position in the journal is a block's number times {@link #CONTENT_BYTES} and a place in its
@@ -18,6 +18,8 @@ final class Block {
     static final int BYTES = 512;
     static final int HEADER_BYTES = 16;
     static final int CONTENT_BYTES = BYTES - HEADER_BYTES;
+
+    private static final int BLANK_BITS_MAX = 4;
 
     private Block() {}
 
@@ -38,13 +40,13 @@ final class Block {
         return (int) crc.getValue();
     }
 
+    /** Whether the block was never written. A few flipped bits do not change that: a checksum alone has about 16. */
     static boolean isBlank(byte[] blocks, int at) {
-        for (int i = at; i < at + BYTES; i++) {
-            if (blocks[i] != 0) {
-                return false;
-            }
+        int bits = 0;
+        for (int i = at; i < at + BYTES && bits <= BLANK_BITS_MAX; i++) {
+            bits += Integer.bitCount(blocks[i] & 0xff);
         }
-        return true;
+        return bits <= BLANK_BITS_MAX;
     }
 
     static long number(byte[] blocks, int at) {

@@ -1,8 +1,8 @@
 package io.ibid.core.storage.journal;
 
+import io.ibid.core.storage.file.FlippedBit;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.OpenFile;
-import io.ibid.core.storage.journal.JournalRecovery.Run;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -93,6 +93,9 @@ final class Entries implements AutoCloseable {
                 run = at;
             }
             handle.read(at.at() + (number - at.first()) * Block.BYTES, piece, piece.length);
+            if (at.flippedBit() != FlippedBit.NONE) {
+                FlippedBit.flip(piece, 0, at.flippedBit());
+            }
             pieceFirst = number;
             pieceBehind = Math.min(at.behind(), number + PIECE_BLOCKS);
         }

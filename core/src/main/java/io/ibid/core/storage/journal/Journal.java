@@ -1,6 +1,8 @@
 package io.ibid.core.storage.journal;
 
+import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.file.KeptFiles;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -44,6 +46,11 @@ public final class Journal implements AutoCloseable {
     public interface Lengths {
         /** The noted lengths by file name. */
         Map<String, Long> noted();
+
+        /** Whether this record cannot be lost or outdated by itself, so that a file without a length holds nothing that is needed. */
+        default boolean areComplete() {
+            return false;
+        }
 
         /** Records durably that a file has this length. Costs nothing when that is known already. */
         void note(String file, long length) throws IOException;
@@ -105,6 +112,7 @@ public final class Journal implements AutoCloseable {
     /** Everything before this position is on disk. */
     private volatile long durable;
 
+    private volatile List<String> doubts = List.of();
     private volatile long syncs;
     private volatile @Nullable Throwable failure;
 
@@ -128,24 +136,41 @@ public final class Journal implements AutoCloseable {
      */
     public boolean recover(Replay replay) throws IOException {
         long settled = home.settled();
-        JournalRecovery recovery = JournalRecovery.read(folder, home.lengths().noted(), settled);
+        JournalRecovery recovery = JournalRecovery.read(
+                folder, home.lengths().noted(), home.lengths().areComplete(), settled);
         recovery.requireWhole();
+        for (String file : recovery.doubts().keySet()) {
+            KeptFiles.keep(folder, file, folder);
+        }
+        doubts = List.copyOf(recovery.doubts().values());
         recovery.replay(replay);
         restart(Math.max(Block.boundary(settled), recovery.behind()));
         return recovery.isEmpty() && next() == settled;
     }
 
+    /** A sentence for each file in which {@link #recover} has passed over bytes that may have been acknowledged entries. */
+    public List<String> doubts() {
+        return doubts;
+    }
+
     /**
-     * Hands on the entries of a journal that may be damaged, from a position up to the first block that is missing. Changes no file.
+     * Hands on all whole entries of a journal that may be damaged, from a position on. Changes no file.
      *
      * @param lengths as {@link Lengths#noted}
-     * @return one sentence for each damaged file, and one for what was dropped
+     * @param areComplete as {@link Lengths#areComplete}
+     * @return a position behind all that was ever written
      */
-    public static List<String> salvage(Folder folder, Map<String, Long> lengths, long position, Replay replay)
+    public static long salvage(
+            Folder folder,
+            Map<String, Long> lengths,
+            boolean areComplete,
+            long position,
+            Replay replay,
+            DamageReport report)
             throws IOException {
-        JournalRecovery recovery = JournalRecovery.read(folder, lengths, position);
-        recovery.replay(replay);
-        return recovery.losses();
+        JournalRecovery recovery = JournalRecovery.read(folder, lengths, areComplete, position);
+        recovery.salvage(replay, report);
+        return Math.max(Block.boundary(position), recovery.behind());
     }
 
     /** The names of a journal's files in the folder. */

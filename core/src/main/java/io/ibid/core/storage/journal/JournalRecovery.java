@@ -1,10 +1,10 @@
 package io.ibid.core.storage.journal;
 
 import io.ibid.core.error.IbidException;
-import io.ibid.core.platform.Crc32c;
 import io.ibid.core.storage.file.Damage;
+import io.ibid.core.storage.file.DamageReport;
+import io.ibid.core.storage.file.FlippedBit;
 import io.ibid.core.storage.file.Folder;
-import io.ibid.core.storage.file.OpenFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,35 +12,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What an earlier process has left in the files of a journal.
  *
  * <p>A process that was killed leaves whole blocks. A power cut may have kept any of the blocks from the disk that were written since the last
  * sync; from the first that is missing on, nothing was ever acknowledged. Whether it is so is seen by the blocks behind it: each says
- * which ones were certain to be on disk when it was written.
+ * which ones were certain to be on disk when it was written. Blocks that hold no needed entry may have any content.
+ *
+ * <p>Two findings are <i>doubts</i>, which do not prevent the opening: a bad block directly behind the last entry, which is a torn write or
+ * a damaged last commit; and a file of another history, which a restore has left.
  */
 final class JournalRecovery {
-
-    private static final int PIECE_BYTES = 64 << 10;
-
-    /** Blocks in sequence, {@code first <= number < behind}, from the byte {@code at} of a file on. */
-    record Run(String file, long at, long first, long behind) {
-        private long end() {
-            return at + (behind - first) * Block.BYTES;
-        }
-    }
+    /** A torn write spoils a page at most. */
+    private static final int TORN_BLOCKS_MAX = Segment.PAGE_BYTES / Block.BYTES;
 
     private final Folder folder;
+    private final List<SegmentScan> files = new ArrayList<>();
+
+    /** Those of {@link #files}, by their first block. */
     private final List<Run> runs = new ArrayList<>();
-    /** The first fault of each damaged file, by its name. */
-    private final SortedMap<String, String> faults = new TreeMap<>();
+
     /** Where the entries begin that are not at home. */
     private final long position;
 
+    // The first finding of each file, by its name.
+    private final SortedMap<String, String> faults = new TreeMap<>();
+    private final SortedMap<String, String> flippedBits = new TreeMap<>();
+    private final SortedMap<String, String> doubts = new TreeMap<>();
+
     private boolean isEmpty = true;
-    /** All blocks before it were once on the disk. */
-    private long certain;
+    private long behind;
 
     private JournalRecovery(Folder folder, long position) {
         this.folder = folder;
@@ -49,61 +52,118 @@ final class JournalRecovery {
 
     /**
      * @param lengths the files that must be there, with their least lengths
+     * @param areLengthsComplete as {@link Journal.Lengths#areComplete}
      * @param position where the entries begin that are not at home
      */
-    static JournalRecovery read(Folder folder, Map<String, Long> lengths, long position) throws IOException {
+    static JournalRecovery read(Folder folder, Map<String, Long> lengths, boolean areLengthsComplete, long position)
+            throws IOException {
         JournalRecovery recovery = new JournalRecovery(folder, position);
-        List<String> files = Segments.names(folder);
-        for (String file : lengths.keySet()) {
-            if (!files.contains(file)) {
-                recovery.fault(file, "is missing");
-            }
+        for (String name : Segments.names(folder)) {
+            recovery.files.add(new SegmentScan(folder, name));
         }
-        for (String file : files) {
-            recovery.isEmpty = false;
-            try (OpenFile handle = folder.open(file)) {
-                long length = recovery.read(file, handle);
-                if (length < lengths.getOrDefault(file, 0L)) {
-                    recovery.fault(file, "is truncated: it has " + length + " of " + lengths.get(file) + " bytes");
-                }
-            }
-        }
-        recovery.runs.sort(Comparator.comparingLong(Run::first));
-        recovery.findForgottenBlock();
+        recovery.collectRuns();
+        recovery.isEmpty = recovery.files.isEmpty();
+        recovery.behind = recovery.runs.stream().mapToLong(Run::behind).reduce(0, Math::max);
+        recovery.dropUnnotedFiles(lengths, areLengthsComplete);
+        recovery.checkLengths(lengths);
+        recovery.checkBlocks();
         return recovery;
     }
 
-    /** Returns the length of the file. */
-    private long read(String file, OpenFile handle) throws IOException {
-        byte[] piece = new byte[PIECE_BYTES];
-        Crc32c crc = new Crc32c();
-        Run run = new Run(file, 0, 0, 0);
-        int length = piece.length;
-        long start = 0;
-        for (; length == piece.length; start += length) {
-            length = handle.read(start, piece, piece.length);
-            for (int at = 0; at + Block.BYTES <= length; at += Block.BYTES) {
-                if (Block.isWhole(piece, at, crc)) {
-                    long number = Block.number(piece, at);
-                    certain = Math.max(certain, Block.firstUncertain(piece, at));
-                    if (number != run.behind || start + at != run.end()) {
-                        add(run);
-                        run = new Run(file, start + at, number, number);
-                    }
-                    run = new Run(file, run.at, run.first, number + 1);
-                } else if (!Block.isBlank(piece, at)) {
-                    fault(file, "is damaged at byte " + (start + at));
-                }
-            }
-        }
-        add(run);
-        return start;
+    private void collectRuns() {
+        runs.clear();
+        files.forEach(file -> runs.addAll(file.runs));
+        runs.sort(Comparator.comparingLong(Run::first));
     }
 
-    private void add(Run run) {
-        if (run.behind > run.first) {
-            runs.add(run);
+    /** A file's length is noted before any of its entries is acknowledged. So another file that shows acknowledged entries is foreign. */
+    private void dropUnnotedFiles(Map<String, Long> lengths, boolean areLengthsComplete) {
+        List<SegmentScan> unnoted = files.stream()
+                .filter(file -> !lengths.containsKey(file.name) && !Segments.isOfFirstRelease(file.name))
+                .toList();
+        long missing = firstMissing(position);
+        boolean continuesHome = unnoted.stream()
+                .flatMap(file -> file.runs.stream())
+                .anyMatch(run -> isNeeded(run) && run.first() < missing);
+        if (!areLengthsComplete && continuesHome) {
+            return;
         }
+        files.removeAll(unnoted);
+        collectRuns();
+        for (SegmentScan file : unnoted) {
+            if (file.certain() > firstMissing(position)) {
+                add(
+                        doubts,
+                        file.name,
+                        "belongs to another state of the store, as after a restore, and was set aside with its commits");
+            }
+        }
+    }
+
+    private boolean isNeeded(Run run) {
+        return run.behind() * Block.CONTENT_BYTES > position;
+    }
+
+    private void checkLengths(Map<String, Long> lengths) {
+        Run last = lastRun();
+        lengths.forEach((name, length) -> {
+            SegmentScan file = files.stream()
+                    .filter(scan -> scan.name.equals(name))
+                    .findFirst()
+                    .orElse(null);
+            if (file == null) {
+                add(faults, name, "is missing");
+                return;
+            }
+            boolean showsEnd = last != null
+                    && last.file().equals(name)
+                    && last.end() + Block.BYTES <= file.length
+                    && file.badBlocksAt(last.end()) == 0;
+            if (file.length < length && !showsEnd) {
+                add(faults, name, "is truncated: it has " + file.length + " of " + length + " bytes");
+            }
+        });
+    }
+
+    private void checkBlocks() {
+        for (Run run : runs) {
+            if (run.flippedBit() != FlippedBit.NONE && isNeeded(run)) {
+                add(flippedBits, run.file(), damagedAt(run.at()));
+            }
+        }
+        // The first missing block belongs behind the last one, or at the start of another file.
+        Run last = lastRun();
+        long missing = firstMissing(position);
+        boolean wasDurable = files.stream().anyMatch(file -> file.certain() > missing);
+        for (SegmentScan file : files) {
+            long at = last != null && last.file().equals(file.name) ? last.end() : 0;
+            int badBlocks = file.badBlocksAt(at);
+            if (badBlocks > (wasDurable ? 0 : TORN_BLOCKS_MAX)) {
+                add(faults, file.name, damagedAt(at));
+            } else if (badBlocks > 0) {
+                add(
+                        doubts,
+                        file.name,
+                        "is torn or damaged at byte " + at
+                                + ", behind its last whole commit. After a power cut that has cost no confirmed write; otherwise it may have cost the last ones");
+            }
+        }
+        if (wasDurable && faults.isEmpty()) {
+            // Its place is in front of the blocks that follow it.
+            Run next = runs.stream()
+                    .filter(run -> run.first() > missing)
+                    .findFirst()
+                    .orElseThrow();
+            add(faults, next.file(), damagedAt(Math.max(0, next.at() - (next.first() - missing) * Block.BYTES)));
+        }
+    }
+
+    private static String damagedAt(long offset) {
+        return "is damaged at byte " + offset;
+    }
+
+    private static void add(SortedMap<String, String> findings, String file, String what) {
+        findings.putIfAbsent(file, "the file " + file + " " + what);
     }
 
     /** Whether there are no files. */
@@ -113,64 +173,71 @@ final class JournalRecovery {
 
     /** A position behind all that was ever written. */
     long behind() {
-        return runs.isEmpty() ? 0 : runs.getLast().behind * Block.CONTENT_BYTES;
+        return behind * Block.CONTENT_BYTES;
+    }
+
+    /** The doubts, by the name of their file. */
+    SortedMap<String, String> doubts() {
+        return doubts;
     }
 
     /** Hands on the whole entries before the first missing block. */
     void replay(Journal.Replay replay) throws IOException {
-        try (Entries entries = new Entries(folder, runs, position, firstMissing())) {
+        replay(position, replay);
+    }
+
+    private void replay(long from, Journal.Replay replay) throws IOException {
+        try (Entries entries = new Entries(folder, runs, from, firstMissing(from))) {
             for (byte[] entry = entries.next(); entry != null; entry = entries.next()) {
                 replay.entry(entry, entries.position());
             }
         }
     }
 
-    private long firstMissing() {
-        long missing = position / Block.CONTENT_BYTES;
+    private long firstMissing(long from) {
+        long missing = from / Block.CONTENT_BYTES;
         for (Run run : runs) {
-            if (run.first <= missing && missing < run.behind) {
-                missing = run.behind;
+            if (run.first() <= missing && missing < run.behind()) {
+                missing = run.behind();
             }
         }
         return missing;
     }
 
-    /** Looks for a block that was on the disk and is not there any more: its place is in front of those that follow. */
-    private void findForgottenBlock() {
-        long missing = firstMissing();
-        if (missing < certain && faults.isEmpty()) {
-            Run next =
-                    runs.stream().filter(run -> run.first > missing).findFirst().orElseThrow();
-            fault(next.file, "is damaged at byte " + Math.max(0, next.at - (next.first - missing) * Block.BYTES));
-        }
-    }
-
-    private void fault(String file, String what) {
-        faults.putIfAbsent(file, "the file " + file + " " + what);
+    /** The run that ends at the first missing block. */
+    private @Nullable Run lastRun() {
+        long missing = firstMissing(position);
+        return runs.stream().filter(run -> run.behind() == missing).findFirst().orElse(null);
     }
 
     /** @throws IbidException {@code store/corrupt}, naming the first damaged file */
     void requireWhole() {
-        if (!faults.isEmpty()) {
-            throw Damage.atOpening(folder, faults.firstEntry().getValue());
+        for (SortedMap<String, String> findings : List.of(faults, flippedBits)) {
+            if (!findings.isEmpty()) {
+                throw Damage.atOpening(folder, findings.firstEntry().getValue());
+            }
         }
     }
 
-    /** What is damaged, and what {@link #replay} leaves out for that reason. */
-    List<String> losses() {
-        List<String> losses = new ArrayList<>(faults.values());
-        if (!losses.isEmpty()) {
-            long missing = firstMissing();
-            long blocks = runs.stream()
-                    .filter(run -> run.first > missing)
-                    .mapToLong(run -> run.behind - run.first)
-                    .sum();
-            losses.add(
-                    blocks > 0
-                            ? "dropped all commits from the damaged part of the journal onwards ("
-                                    + blocks * Block.BYTES + " bytes)"
-                            : "dropped any commits in the damaged or missing part of the journal; no commit follows it");
+    /** Hands on every whole entry, also those behind a gap, and reports the findings. */
+    void salvage(Journal.Replay replay, DamageReport report) throws IOException {
+        faults.values().forEach(report::lose);
+        doubts.values().forEach(report::lose);
+        flippedBits.values().forEach(fault -> report.note(fault + Damage.CORRECTED));
+        List.of(faults, doubts, flippedBits)
+                .forEach(findings -> findings.keySet().forEach(report::blame));
+        for (long from = position; from != Long.MAX_VALUE; ) {
+            replay(from, replay);
+            long missing = firstMissing(from);
+            long next = runs.stream()
+                    .mapToLong(Run::groupStart)
+                    .filter(start -> start > missing)
+                    .reduce(Long.MAX_VALUE, Math::min);
+            if (next != Long.MAX_VALUE) {
+                report.lose("dropped the commits in " + (next - missing) * Block.BYTES
+                        + " bytes of the journal, and kept the later ones");
+            }
+            from = next == Long.MAX_VALUE ? next : next * Block.CONTENT_BYTES;
         }
-        return losses;
     }
 }

@@ -38,6 +38,11 @@ final class Segments {
                 .toList();
     }
 
+    /** Release 0.1.0 noted no lengths. */
+    static boolean isOfFirstRelease(String name) {
+        return name.endsWith(".log");
+    }
+
     /**
      * The file to write to.
      *

@@ -114,6 +114,11 @@ final class Catalog implements Journal.Home, Journal.Lengths {
     }
 
     @Override
+    public boolean areComplete() {
+        return true;
+    }
+
+    @Override
     public void note(String file, long length) throws IOException {
         if (length > noted().getOrDefault(file, 0L)) {
             update(old -> old.withJournalLengths(lengths -> lengths.put(file, length)));

@@ -2,6 +2,7 @@ package io.ibid.core.storage.sorted;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
@@ -14,8 +15,7 @@ final class Failures {
 
     /** @param fault such as "is missing" */
     static IbidException damaged(Folder folder, String file, String fault) {
-        return new IbidException(
-                ErrorCode.STORE_CORRUPT,
+        return new DamagedFileException(
                 "cannot read the store " + folder + ": the file " + file + " " + fault + folder.remedy());
     }
 

@@ -48,6 +48,21 @@ final class LogCodec {
         });
     }
 
+    /** For a salvage: as {@link #open}, if up to so many entries before this one are lost. It tries each of their counts. */
+    @Nullable
+    Batch openBehindGap(byte[] entry, long end, long lostEntriesMax) {
+        LogPosition before = position;
+        for (long lost = 1; lost <= lostEntriesMax; lost++) {
+            position = new LogPosition(before.offset(), before.salt(), before.entries() + lost);
+            Batch batch = open(entry, end);
+            if (batch != null) {
+                return batch;
+            }
+        }
+        position = before;
+        return null;
+    }
+
     /** Returns null unless this is the next entry, unchanged. */
     @Nullable
     Batch open(byte[] entry, long end) {

@@ -126,6 +126,20 @@ final class ManifestFiles {
         return new Copy(in.number(), Manifest.decode(in));
     }
 
+    /** For a salvage: replaces both copies, whatever they hold. Until the first is written, the newer of the old ones counts. */
+    void replace(Manifest manifest) throws IOException {
+        List<Copy> copies = List.of(read(0), read(1));
+        next = copies.get(0).sequence > copies.get(1).sequence ? 1 : 0;
+        sequence = copies.get(1 - next).sequence | 1;
+        for (int written = 0; written < NAMES.size(); written++) {
+            if (!copies.get(next).isReadable()) {
+                folder.delete(NAMES.get(next)); // its length may be wrong too
+            }
+            writeNext(manifest);
+            folder.force();
+        }
+    }
+
     /** If this throws, the next opening may find this manifest or the one before. */
     void write(Manifest manifest) throws IOException {
         sequence |= 1;

@@ -109,7 +109,7 @@ final class Merge implements AutoCloseable {
     private long skip(byte[] key) {
         long bytes = 0;
         do {
-            bytes += key.length + sources.source().valueLength();
+            bytes += key.length + sources.source().approximateValueLength();
             sources.replaceTop(sources.source().next());
         } while (Arrays.equals(sources.key(), key));
         return bytes;

@@ -1,171 +1,230 @@
 package io.ibid.core.storage.sorted;
 
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
-import io.ibid.core.storage.Storage;
-import io.ibid.core.storage.file.FileCipher;
+import io.ibid.core.storage.EntrySource;
+import io.ibid.core.storage.Memtable;
+import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.storage.file.Folder;
-import io.ibid.core.storage.file.OpenFile;
-import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.storage.file.KeptFiles;
 import io.ibid.core.storage.journal.Journal;
-import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Copies what can be read of a damaged {@link SortedStorage}: the tables from the oldest to the newest, and then the journal. */
+/**
+ * Repairs the files of a closed {@link SortedStorage} in place, so that it opens with all entries that can be read. One use.
+ *
+ * <p>Whole tables stay as they are. The intact blocks of the others, and the intact entries of the journal, go to new tables. One write of
+ * the manifest then commits the salvage, and the next opening deletes the replaced files. After a crash before that, it starts again.
+ */
 public final class SortedSalvage {
-    private static final int SEARCH_BYTES = 4 << 10;
+    /** The bytes that all searches for the number of an entry behind a gap may decrypt. */
+    private static final long SEARCH_BYTES = 256 << 20;
+
+    /** What an attempt to open an entry costs besides its bytes. */
+    private static final int ATTEMPT_BYTES = 1 << 10;
+
+    /** No entry of the journal is shorter. */
+    private static final int ENTRY_BYTES_MIN = 6;
 
     private final Folder folder;
-    private final StoreCipher cipher;
-    private final Storage target;
-    private final Consumer<String> report;
-    private Batch batch = new Batch();
-    private boolean isWhole = true;
+    private final StoreOptions options;
+    private final DamageReport report;
+    private final TableFiles tables;
+    private final TableRepair repair;
+
+    /** Oldest first. */
+    private final List<Run.Descriptor> runs = new ArrayList<>();
+
+    private Memtable journalled = Memtable.EMPTY;
+    private long searchedBytes;
     private long droppedEntries;
 
-    private SortedSalvage(Folder folder, StoreCipher cipher, Storage target, Consumer<String> report) {
-        this.folder = folder;
-        this.cipher = cipher;
-        this.target = target;
+    private SortedSalvage(TableFiles tables, StoreOptions options, DamageReport report) {
+        this.folder = tables.folder;
+        this.tables = tables;
+        this.options = options;
         this.report = report;
+        repair = new TableRepair(tables, options.cipher(), report);
     }
 
     /**
-     * Changes no file of the folder.
+     * Needs free space for the intact part of the damaged tables, and for the entries of the journal.
      *
-     * @param target empty
-     * @param report takes a sentence for each loss
-     * @return whether the target holds a state that the storage once had. If not, entries may be missing or outdated anywhere
+     * @param mark is asked once the report is complete, for a batch that takes effect together with the salvage
+     * @throws IbidException {@code store/backend} if a file cannot be read or written; {@code store/corrupt} if there is data but not one
+     *     block opens, as under a wrong key. The files then hold what they held before
      */
-    public static boolean copy(Folder folder, StoreCipher cipher, Storage target, Consumer<String> report)
-            throws IOException {
-        return new SortedSalvage(folder, cipher, target, report).copyAll();
+    public static void repair(Folder folder, StoreOptions options, DamageReport report, Supplier<Batch> mark) {
+        try (TableFiles tables = new TableFiles(folder, options, true)) {
+            new SortedSalvage(tables, options, report).run(mark);
+        } catch (IOException cause) {
+            throw Failures.of(folder, "salvage", cause);
+        }
     }
 
-    private boolean copyAll() throws IOException {
-        ManifestFiles files = new ManifestFiles(folder, cipher);
+    private void run(Supplier<Batch> mark) throws IOException {
+        ManifestFiles manifests = new ManifestFiles(folder, options.cipher());
         ManifestFiles.Copy newest = Collections.max(
-                List.of(files.read(0), files.read(1)), Comparator.comparingLong(ManifestFiles.Copy::sequence));
+                List.of(manifests.read(0), manifests.read(1)), Comparator.comparingLong(ManifestFiles.Copy::sequence));
+        Manifest old = newest.manifest();
         List<TableName> present = TableName.in(folder);
-        if (!newest.isReadable()) {
-            lose(
-                    "the files manifest-a and manifest-b are both damaged or missing; read all tables in the order of their names");
-            for (TableName name : present) {
-                copyTable(name.file(), null, Run.LEAST_KEY);
+        tables.numberBehind(old);
+        long behind;
+        try {
+            salvageTables(newest, present);
+            behind = salvageJournal(newest);
+            boolean hasData = !present.isEmpty() || !Journal.files(folder).isEmpty();
+            if (hasData && !newest.isReadable() && runs.isEmpty() && journalled.weight() == 0) {
+                throw new IbidException(
+                        ErrorCode.STORE_CORRUPT,
+                        "cannot salvage the store " + folder
+                                + ": not one block of its files can be read, so they may belong to another key; restore the folder from a backup, or delete the database");
             }
+            journalled = journalled.with(mark.get());
+            flush();
+            folder.force();
+        } catch (IOException | RuntimeException failure) {
+            deleteTablesExcept(present, failure);
+            throw failure;
+        }
+        LogPosition start = new LogPosition(behind, options.cipher().newSalt(), 0);
+        manifests.replace(new Manifest(runs, tables.lastNumber(), start, new TreeMap<>(), old.isErasing()));
+    }
+
+    private void deleteTablesExcept(List<TableName> earlier, Exception failure) {
+        try {
+            tables.close();
+            for (TableName name : TableName.in(folder)) {
+                if (!earlier.contains(name)) {
+                    folder.delete(name.file());
+                }
+            }
+        } catch (IOException alsoFailed) {
+            failure.addSuppressed(alsoFailed);
+        }
+    }
+
+    private void salvageTables(ManifestFiles.Copy newest, List<TableName> present) throws IOException {
+        boolean isManifestRight = newest.isReadable();
+        if (!isManifestRight) {
+            report.lose(
+                    "the files manifest-a and manifest-b are both damaged or missing; read all tables in the order of their names");
         }
         for (Run.Descriptor run : newest.manifest().runs()) {
+            List<Table.Descriptor> whole = new ArrayList<>();
             for (Table.Descriptor table : run.tables()) {
-                if (present.contains(table.name())) {
-                    copyTable(table.name().file(), table, run.floor());
+                if (!present.contains(table.name())) {
+                    isManifestRight = false;
+                    report.lose("the file " + table.name().file() + " is missing");
+                } else if (repair.verifyOrCorrect(table)) {
+                    whole.add(table);
                 } else {
-                    lose("the file " + table.name().file() + " is missing");
+                    addRun(repair.rewrite(table.name(), table, run.floor()));
                 }
             }
-        }
-        target.write(batch);
-        copyJournal(newest.manifest());
-        return isWhole;
-    }
-
-    private void lose(String loss) {
-        isWhole = false;
-        report.accept(loss);
-    }
-
-    /** Follows the headers of the frames, so it needs neither the root nor an index. */
-    private void copyTable(String name, Table.@Nullable Descriptor descriptor, byte[] floor) throws IOException {
-        try (OpenFile file = folder.open(name)) {
-            long length = file.length();
-            byte[] salt = new byte[StoreCipher.SALT_BYTES];
-            file.read(0, salt, salt.length);
-            if (descriptor != null && length < descriptor.root().end()) {
-                lose("the file " + name + " is truncated: it has " + length + " of "
-                        + descriptor.root().end() + " bytes");
+            if (!whole.isEmpty()) {
+                runs.add(new Run.Descriptor(run.floor(), whole));
             }
-            FileCipher opener = cipher.forFile(name, descriptor == null ? salt : descriptor.salt());
-            for (long offset = salt.length; offset < length; ) {
-                Frame frame = findFrame(file, offset, length);
-                if (frame == null || frame.offset() > offset) {
-                    loseBytes(name, offset, frame == null ? length : frame.offset());
+        }
+        if (!isManifestRight) {
+            adoptTablesBehind(newest.manifest().lastTable(), present);
+        }
+    }
+
+    /** A manifest that names a missing table may be outdated, and later tables may hold that table's entries. */
+    private void adoptTablesBehind(long lastTable, List<TableName> present) throws IOException {
+        for (TableName name : present) {
+            Table.Descriptor table = name.number() > lastTable ? repair.rewrite(name, null, Run.LEAST_KEY) : null;
+            if (table != null) {
+                int place = runs.size();
+                while (place > 0 && recency(runs.get(place - 1)) > name.recency()) {
+                    place--;
                 }
-                if (frame == null) {
-                    return;
-                }
-                copyFrame(name, file, opener, frame, floor);
-                offset = frame.end();
+                runs.add(place, new Run.Descriptor(Run.LEAST_KEY, List.of(table)));
             }
         }
     }
 
-    private void loseBytes(String name, long from, long to) {
-        lose("the file " + name + " is damaged at byte " + from + "; dropped the entries in " + (to - from) + " bytes");
+    private static long recency(Run.Descriptor run) {
+        return run.tables().stream().mapToLong(table -> table.name().recency()).reduce(0, Math::max);
     }
 
-    private static @Nullable Frame findFrame(OpenFile file, long from, long length) throws IOException {
-        ByteBuffer window = ByteBuffer.allocate(SEARCH_BYTES + Frame.HEADER_BYTES);
-        for (long start = from; start < length; start += SEARCH_BYTES) {
-            int read = file.read(start, window.array(), window.capacity());
-            for (int at = 0; at + Frame.HEADER_BYTES <= read; at++) {
-                Frame frame = new Frame(start + at, window.getInt(at));
-                long header = window.getLong(at);
-                boolean fits = frame.length() > Frame.HEADER_BYTES && frame.end() <= length;
-                if (fits && (header == frame.header(true) || header == frame.header(false))) {
-                    return frame;
-                }
-            }
-        }
-        return null;
-    }
-
-    private void copyFrame(String name, OpenFile file, FileCipher opener, Frame frame, byte[] floor)
-            throws IOException {
-        byte[] sealed = new byte[frame.length()];
-        byte[] plain = new byte[frame.length()];
-        file.read(frame.offset(), sealed, sealed.length);
-        boolean isData = ByteBuffer.wrap(sealed).getLong() == frame.header(true);
-        boolean isIntact = frame.plainLength(opener) > 0 && frame.open(opener, isData, sealed, 0, plain);
-        if (isData && isIntact) {
-            copyBlock(new Block(plain, frame.plainLength(opener)), floor);
-        } else if (isData) {
-            loseBytes(name, frame.offset(), frame.end());
-        } else if (!isIntact) {
-            report.accept("the file " + name + " is damaged at byte " + frame.offset() + ", which holds no entries");
+    private void addRun(Table.@Nullable Descriptor table) {
+        if (table != null) {
+            runs.add(new Run.Descriptor(Run.LEAST_KEY, List.of(table)));
         }
     }
 
-    private void copyBlock(Block block, byte[] floor) {
-        for (int entry = block.ceiling(floor); entry < block.size(); entry++) {
-            batch.remove(block.key(entry)); // also before a put, or a later removeOnce would uncover an older value
-            if (!block.isTombstone(entry)) {
-                batch.put(block.key(entry), block.value(entry));
-            }
+    /** Returns a position behind the journal. */
+    private long salvageJournal(ManifestFiles.Copy newest) throws IOException {
+        LogPosition flushed = newest.manifest().flushed();
+        Map<String, Long> lengths = new TreeMap<>(newest.manifest().journalLengths());
+        if (!newest.isReadable()) {
+            Journal.files(folder).forEach(name -> lengths.put(name, 0L));
         }
-        if (DiskThreshold.SALVAGE_BATCH_BYTES.isReachedBy(batch.weight())) {
-            target.write(batch);
-            batch = new Batch();
+        LogCodec codec = new LogCodec(options.cipher(), flushed);
+        long behind;
+        try {
+            behind = Journal.salvage(
+                    folder, lengths, true, flushed.offset(), (entry, end) -> replay(codec, entry, end), report);
+        } catch (UncheckedIOException failure) {
+            throw failure.getCause();
         }
-    }
-
-    private void copyJournal(Manifest manifest) throws IOException {
-        LogCodec codec = new LogCodec(cipher, manifest.flushed());
-        Journal.Replay replay = (entry, end) -> {
-            Batch opened = codec.open(entry, end);
-            if (opened == null) {
-                droppedEntries++;
-            } else {
-                target.write(opened);
-            }
-        };
-        Journal.salvage(folder, manifest.journalLengths(), manifest.flushed().offset(), replay)
-                .forEach(report);
         if (droppedEntries > 0) {
-            report.accept("an entry of the journal cannot be read; dropped the last " + droppedEntries + " commits");
+            report.lose("dropped " + droppedEntries + " commits of the journal that cannot be read");
         }
+        for (String name : Journal.files(folder)) {
+            if (droppedEntries > 0 || report.files().contains(name)) {
+                KeptFiles.keep(folder, name, folder);
+            }
+        }
+        return behind;
+    }
+
+    private void replay(LogCodec codec, byte[] entry, long end) {
+        Batch batch = codec.open(entry, end);
+        if (batch == null) {
+            long attemptBytes = (long) entry.length + ATTEMPT_BYTES;
+            long gapBytes = end - entry.length - codec.position().offset();
+            long attempts = Math.min(gapBytes / ENTRY_BYTES_MIN, (SEARCH_BYTES - searchedBytes) / attemptBytes);
+            batch = codec.openBehindGap(entry, end, attempts);
+            searchedBytes += batch == null ? attempts * attemptBytes : 0;
+        }
+        if (batch == null) {
+            droppedEntries++;
+            return;
+        }
+        journalled = journalled.with(batch);
+        if (journalled.weight() >= options.memtableLimit()) {
+            try {
+                flush();
+            } catch (IOException cause) {
+                throw new UncheckedIOException(cause);
+            }
+        }
+    }
+
+    private void flush() throws IOException {
+        EntrySource entries = journalled.entries(false);
+        byte[] key = entries.seek(Run.LEAST_KEY);
+        if (key != null) {
+            try (TableWriter writer = tables.create()) {
+                for (; key != null; key = entries.next()) {
+                    writer.add(key, entries);
+                }
+                addRun(writer.finish().descriptor);
+            }
+        }
+        journalled = Memtable.EMPTY;
     }
 }

@@ -14,13 +14,14 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A storage of immutable sorted files behind a journal. The caller creates the folder and keeps other processes out of it. Thread-safe.
  *
- * <p>After an I/O error, as from a full disk, reads continue and each write tries again. Once a merge meets damage, or a write fails
- * unexpectedly, the storage rejects writes until it is reopened.
+ * <p>After an I/O error, as from a full disk, reads continue and each write tries again. After an unexpected failure the storage rejects
+ * writes until it is reopened. Damage that a merge meets ends all background work, and writes continue until the memtable is full.
  */
 public final class SortedStorage implements Storage {
     interface Work {
@@ -112,6 +113,7 @@ public final class SortedStorage implements Storage {
         if (tables.isDurable) {
             log = new WriteAheadLog(folder, options, catalog);
             log.recover(this::replay);
+            log.doubts().forEach(doubt -> options.warnings().accept("In the store " + folder + ", " + doubt));
             tryInBackground(this::checkpoint); // on a full disk the storage still opens for reading
         }
     }
@@ -165,6 +167,7 @@ public final class SortedStorage implements Storage {
     private void freezeIfFull() throws IOException {
         long limit = options.memtableLimit();
         if (head.view().active().weight() >= limit || position().offset() - memtableOffset >= limit) {
+            requireNoDamage();
             merges.catchUp();
             freeze();
             maintenance.scheduleFlush();
@@ -230,6 +233,7 @@ public final class SortedStorage implements Storage {
     void bypassMemtable(Work work) {
         synchronized (writer) {
             change(() -> {
+                requireNoDamage();
                 catalog.resolveDoubt();
                 merges.catchUp();
                 flushAll();
@@ -274,10 +278,7 @@ public final class SortedStorage implements Storage {
     private void change(Work work) {
         head.checkOpen();
         Throwable earlier = defect;
-        if (earlier instanceof IbidException damage) {
-            throw new IbidException(damage.code(), String.valueOf(damage.getMessage()), damage);
-        }
-        if (earlier != null) {
+        if (earlier != null && !(earlier instanceof IbidException)) {
             throw new PermanentStorageException(
                     "the store " + folder + " rejects writes until it is reopened, because an earlier write failed: "
                             + earlier,
@@ -297,6 +298,34 @@ public final class SortedStorage implements Storage {
         }
     }
 
+    /** Without merges, further tables would pile up. */
+    private void requireNoDamage() {
+        if (defect instanceof IbidException damage) {
+            throw tables.alarm.pass(new IbidException(damage.code(), String.valueOf(damage.getMessage()), damage));
+        }
+    }
+
+    @Override
+    public void verifyBlocks() {
+        head.checkOpen();
+        Version version = head.retain().version();
+        try {
+            version.runs.forEach(run -> run.tables.forEach(Table::verify));
+        } finally {
+            version.release();
+        }
+    }
+
+    @Override
+    public void watchDamage(Consumer<IbidException> listener) {
+        tables.alarm.listen(listener);
+    }
+
+    @Override
+    public List<String> doubts() {
+        return log == null ? List.of() : log.doubts();
+    }
+
     /** Runs work whose failure no caller sees, and returns whether it succeeded. */
     boolean tryInBackground(Work work) {
         try {
@@ -310,7 +339,7 @@ public final class SortedStorage implements Storage {
             warnedAt = head.view().version();
             options.warnings()
                     .accept("A flush or merge of the store " + folder + " failed, and "
-                            + (hasDefect() ? "the store rejects writes: " : "will be retried: ") + failure);
+                            + (hasDefect() ? "the store will reject writes: " : "will be retried: ") + failure);
             return false;
         }
     }
@@ -319,7 +348,7 @@ public final class SortedStorage implements Storage {
         boolean mayPass = failure instanceof IOException
                 || failure instanceof OutOfMemoryError
                 || (failure instanceof IbidException known && known.code() != ErrorCode.STORE_CORRUPT);
-        if (!mayPass) {
+        if (!mayPass && (defect == null || defect instanceof IbidException)) {
             defect = failure;
         }
     }

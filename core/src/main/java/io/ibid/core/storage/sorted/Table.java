@@ -139,9 +139,6 @@ final class Table {
     /** Maps the last key of each data block to its frame and to the count of the entries before it. */
     Block index(int partition) {
         Partition wanted = partitions[partition];
-        if (slots[wanted.firstSlot] == null && slots[wanted.firstSlot + 1] == null) {
-            read(wanted.filter, false); // so that a full scan, as of a check, verifies every byte
-        }
         byte[] bytes = metadata(wanted.index, wanted.firstSlot);
         return new Block(bytes, bytes.length);
     }
@@ -218,6 +215,21 @@ final class Table {
         return frame.plainLength(cipher);
     }
 
+    /** Reads every frame from the file, and throws if one is damaged. */
+    void verify() {
+        checkSalt();
+        read(descriptor.root, false);
+        ReadAhead blocks = new ReadAhead(false, 1);
+        for (Partition partition : partitions) {
+            read(partition.filter, false);
+            byte[] bytes = read(partition.index, false);
+            Block index = new Block(bytes, bytes.length);
+            for (int place = 0; place < index.size(); place++) {
+                blocks.read(this, frame(index, place), index.size());
+            }
+        }
+    }
+
     /** Only a salvage needs the salt at the start of the file, so no other read would notice its damage. */
     void checkSalt() {
         byte[] salt = new byte[StoreCipher.SALT_BYTES];
@@ -228,7 +240,7 @@ final class Table {
     }
 
     private IbidException damaged(String fault) {
-        return Failures.damaged(files.folder, descriptor.name.file(), fault);
+        return files.alarm.pass(Failures.damaged(files.folder, descriptor.name.file(), fault));
     }
 
     void retain() {

@@ -1,5 +1,6 @@
 package io.ibid.core.storage.sorted;
 
+import io.ibid.core.storage.file.DamageAlarm;
 import io.ibid.core.storage.file.Folder;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -16,6 +17,7 @@ final class TableFiles implements AutoCloseable {
     final Folder folder;
     final BlockCache cache;
     final boolean isDurable;
+    final DamageAlarm alarm = new DamageAlarm();
     final SpareBuffer sealedBuffer = new SpareBuffer();
     final SpareBuffer plainBuffer = new SpareBuffer();
 
@@ -37,7 +39,7 @@ final class TableFiles implements AutoCloseable {
     /** Opens the tables that the manifest names. If all are there, deletes the others, which a crash has left. */
     List<Run> recover(Manifest manifest) throws IOException {
         Set<TableName> unclaimed = new LinkedHashSet<>(TableName.in(folder));
-        lastNumber.set(unclaimed.stream().mapToLong(TableName::number).reduce(manifest.lastTable(), Math::max));
+        numberBehind(manifest);
         List<Run> runs = new ArrayList<>();
         for (Run.Descriptor run : manifest.runs()) {
             List<Table> tables = new ArrayList<>();
@@ -53,6 +55,12 @@ final class TableFiles implements AutoCloseable {
             folder.delete(orphan.file());
         }
         return runs;
+    }
+
+    /** Gives new tables numbers that neither the manifest nor a file has. */
+    void numberBehind(Manifest manifest) throws IOException {
+        lastNumber.set(
+                TableName.in(folder).stream().mapToLong(TableName::number).reduce(manifest.lastTable(), Math::max));
     }
 
     Table open(Table.Descriptor descriptor) throws IOException {
@@ -111,7 +119,8 @@ final class TableFiles implements AutoCloseable {
         }
     }
 
-    private void close(Table table) throws IOException {
+    /** Closes a table that no version contains, and leaves its file. */
+    synchronized void close(Table table) throws IOException {
         open.remove(table);
         options.memory().release(table.residentBytes());
         table.close();

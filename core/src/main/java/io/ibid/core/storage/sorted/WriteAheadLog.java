@@ -54,6 +54,10 @@ final class WriteAheadLog implements AutoCloseable {
         });
     }
 
+    List<String> doubts() {
+        return journal.doubts();
+    }
+
     LogPosition position() {
         return codec.position();
     }

@@ -3,22 +3,22 @@ package io.ibid.core.store.check;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
 import io.ibid.core.store.image.FeedSet;
 import io.ibid.core.store.image.Image;
 import io.ibid.core.store.image.IndexTable;
 import io.ibid.core.store.image.LocalStateTable;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.Recent;
+import io.ibid.core.store.image.RetainedDocuments;
 import io.ibid.core.store.record.Corruption;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.store.record.Names;
 import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.threshold.DiskThreshold;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,9 @@ public final class Check {
 
     private final Snapshot snapshot;
     private final List<Finding> findings = new ArrayList<>();
-    private final SortedMap<byte[], String> problemsByKey = new TreeMap<>(Arrays::compareUnsigned);
+
+    /** Takes the problems in place of {@link #findings}, and without a bound. */
+    private @Nullable BiConsumer<byte[], String> repair;
 
     Check(Snapshot snapshot) {
         this.snapshot = snapshot;
@@ -52,18 +54,37 @@ public final class Check {
         return check.findings;
     }
 
-    /** The first problem of each faulty entry, of a store whose metadata can be read. As bounded as {@link #run}. */
-    static SortedMap<byte[], String> problemsByKey(Snapshot snapshot) {
+    /**
+     * Reads the small tables that opening a database reads, and returns why one of their entries cannot be decoded; null if all can.
+     *
+     * @throws IbidException {@code store/format} when it is no store of this version, and whatever the storage has to say about itself
+     */
+    public static @Nullable String problemOfOpening(Storage storage) {
+        try (Snapshot snapshot = storage.snapshot()) {
+            if (!Metadata.checkFormat(snapshot) || Metadata.applying(snapshot) != null) {
+                return null;
+            }
+            return DamagedTables.problemOf(() -> {
+                Image image = imageOf(snapshot);
+                image.tokens();
+                image.acknowledgements();
+                LoginTable.users(image);
+                new RetainedDocuments(image).sizes();
+            });
+        }
+    }
+
+    /** Passes each problem and its key to a salvage. The store's metadata must be readable. */
+    static void forEachProblem(Snapshot snapshot, BiConsumer<byte[], String> repair) {
         Check check = new Check(snapshot);
+        check.repair = repair;
         check.all();
-        return check.problemsByKey;
     }
 
     /** Returns the findings so far, and forgets them. */
     List<Finding> takeFindings() {
         List<Finding> taken = List.copyOf(findings);
         findings.clear();
-        problemsByKey.clear();
         return taken;
     }
 
@@ -131,7 +152,7 @@ public final class Check {
 
     private void unknown(byte[] from, byte @Nullable [] to) {
         try (Cursor cursor = snapshot.scan(from, to, false)) {
-            if (cursor.next()) {
+            for (boolean isWanted = true; isWanted && cursor.next(); isWanted = repair != null) {
                 add("unknown", cursor.key(), "the key belongs to no table");
             }
         }
@@ -145,6 +166,9 @@ public final class Check {
                 try {
                     entry.accept(key, cursor.value());
                 } catch (IbidException | IllegalArgumentException e) {
+                    if (e instanceof IbidException failure && DamagedTables.isOfStorage(failure)) {
+                        throw failure;
+                    }
                     add(name, key, String.valueOf(e.getMessage()));
                 }
             }
@@ -159,10 +183,11 @@ public final class Check {
     }
 
     void add(String table, byte[] key, String problem) {
-        if (!isFull()) {
-            problemsByKey.putIfAbsent(key, problem);
+        if (repair != null) {
+            repair.accept(key, problem);
+        } else {
+            add(table, Corruption.name(key), problem);
         }
-        add(table, Corruption.name(key), problem);
     }
 
     private boolean isFull() {

@@ -39,6 +39,7 @@ final class MetadataCheck {
                         TABLE,
                         key,
                         "it disagrees with the dictionary of actors");
+            case Keys.SALVAGING -> check.add(TABLE, key, "a salvage was interrupted");
             case Keys.HEAD -> Metadata.Head.decode(in);
             case Keys.IDENTITY ->
                 check.expect(

@@ -90,6 +90,15 @@ public final class Head {
         }
     }
 
+    /** Continues from a salvaged state, which may have another store id. The one before is the caller's to close. */
+    public void restartAt(Published salvaged, long storedLease) {
+        newest = salvaged;
+        lease = storedLease;
+        stubs = -1;
+        author = null;
+        latest.clear();
+    }
+
     /** Where transactions may put what they write; null: nowhere. */
     public void spillTo(@Nullable Spill place) {
         spill = place;

@@ -50,6 +50,10 @@ public record Image(
         return new Image(snapshot, other, head, identity, version, collections, evictions, recent, indexes, feeds);
     }
 
+    public Image withVersion(long other) {
+        return new Image(snapshot, names, head, identity, other, collections, evictions, recent, indexes, feeds);
+    }
+
     /** The number of a collection, 0 when the snapshot has none of that name. */
     public int collection(String name) {
         int number = names.collections.find(name);

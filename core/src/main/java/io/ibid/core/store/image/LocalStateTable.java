@@ -70,7 +70,7 @@ public final class LocalStateTable {
         value(stored);
     }
 
-    private static ByteWriter prefix(String namespace) {
+    static ByteWriter prefix(String namespace) {
         return new ByteWriter(64).u8(Keys.LOCAL_STATE).text(namespace);
     }
 

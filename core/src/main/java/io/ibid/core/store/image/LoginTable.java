@@ -64,6 +64,13 @@ public final class LoginTable {
         }
     }
 
+    /** What the keys of all these entries begin with. */
+    public static List<byte[]> prefixes() {
+        return List.of(
+                LocalStateTable.prefix(LOGIN).toByteArray(),
+                LocalStateTable.prefix(USERS).toByteArray());
+    }
+
     // ---- users
 
     public static int presentNumber(Image image) {

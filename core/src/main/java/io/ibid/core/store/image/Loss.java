@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * Something that this peer has lost, or knows that a remote peer has lost: a row of {@code system:losses}.
  *
  * @param reason a stable code, such as {@link #DAMAGED}. docs/reference/system-collections.md lists the codes
- * @param detail one sentence for people
+ * @param detail one sentence or clause for people
  * @param document null if the loss concerns no single document, or if that is unknown
  * @param content the attachment, if its content was lost
  * @param wasUndelivered whether the loss includes work that no remote peer had; null if that is unknown

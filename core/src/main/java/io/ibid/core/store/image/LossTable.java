@@ -96,7 +96,7 @@ public final class LossTable {
         DocumentKey document = loss.document();
         AttachmentId content = loss.content();
         Boolean wasUndelivered = loss.wasUndelivered();
-        Value detail = Value.of(shortened(loss.detail()));
+        Value detail = Value.of(shortened(asSentence(loss.detail())));
         Value.Struct names = Value.Struct.builder()
                 .put("reason", Value.of(loss.reason()))
                 .put("collection", document == null ? Value.NULL : Value.of(document.collection()))
@@ -111,6 +111,12 @@ public final class LossTable {
                 .with("was_undelivered", wasUndelivered == null ? Value.NULL : Value.of(wasUndelivered.booleanValue()))
                 .with("detail", detail)
                 .with("time", Value.of(nowMs));
+    }
+
+    private static String asSentence(String clause) {
+        return clause.isEmpty()
+                ? clause
+                : Character.toUpperCase(clause.charAt(0)) + clause.substring(1) + (clause.endsWith(".") ? "" : ".");
     }
 
     private static String shortened(String detail) {

@@ -130,7 +130,8 @@ public final class Metadata {
         return key.length == 2 && key[0] == Keys.META && (key[1] == Keys.PLACE || key[1] == Keys.LOG_POSITION);
     }
 
-    private static String describeFormat(byte[] format) {
+    /** Such as "ibid 1". */
+    public static String describeFormat(byte[] format) {
         return Corruption.read(Keys.meta(Keys.FORMAT), () -> {
             ByteReader in = new ByteReader(format);
             return in.text() + " " + in.varint();
@@ -151,6 +152,14 @@ public final class Metadata {
     public static Identity identity(Snapshot snapshot) {
         byte[] value = required(snapshot, Keys.IDENTITY);
         return Corruption.read(Keys.meta(Keys.IDENTITY), () -> Identity.decode(new ByteReader(value)));
+    }
+
+    /** Whether a salvage has begun and not finished, so that the tables may disagree with each other. */
+    public static boolean isSalvaging(Snapshot snapshot) {
+        byte[] marks = Keys.meta(Keys.SALVAGING);
+        try (Cursor cursor = snapshot.scan(marks, Keys.after(marks), false)) {
+            return cursor.next();
+        }
     }
 
     /** The mark of the place where the store lies, null when there is none. */

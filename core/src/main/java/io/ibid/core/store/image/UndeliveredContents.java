@@ -75,6 +75,17 @@ public final class UndeliveredContents {
             return new Reference(id, document);
         }
 
+        /** The row of {@code system:losses} for a content that is gone. Where no commit waits for it, a server may well have it. */
+        public Loss loss(String detail) {
+            return new Loss(
+                    Loss.DAMAGED,
+                    detail,
+                    document,
+                    id,
+                    commit > 0 ? Boolean.TRUE : null,
+                    author.isEmpty() ? null : author);
+        }
+
         private List<byte[]> keys() {
             return List.of(contentKey(id, document), documentKey(), commitKey());
         }

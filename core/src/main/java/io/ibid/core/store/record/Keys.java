@@ -273,6 +273,7 @@ public final class Keys {
     public static final byte IDENTITY = 'i';
     public static final byte HEAD = 'h';
     public static final byte LEASE = 'l';
+    public static final byte SALVAGING = 'd';
     public static final byte EVICTIONS = 'e';
     public static final byte COUNT = 'n';
     public static final byte COLLECTION_NAMES = 'c';

@@ -9,6 +9,7 @@ import io.ibid.core.env.PeerKey;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.SnapshotExpiredException;
+import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
@@ -70,6 +71,7 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
     private Interceptor interceptor = Interceptor.NONE;
     private long retryIntervalMs;
     private boolean isRunning;
+    private boolean isSalvaging;
     private boolean isInBackground;
 
     public SessionRegistry(SyncHost host, ReceiverRegistry receivers) {
@@ -241,6 +243,10 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         ofPeer.sort(Comparator.comparing(
                 other -> Objects.requireNonNull(sessions.get(other)))); // HELLOs arrive in any order
         discovered.onHello(session, remote);
+        if (isSalvaging) {
+            endForSalvage(session);
+            return;
+        }
         if (host.deliveries().isChangingUser()) {
             session.fail(FaultCode.STOPPING, "the session restarts with a new login");
             return;
@@ -304,6 +310,18 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
         setLastError(session, cause);
     }
 
+    /** While the store is being salvaged, there are no sessions. */
+    public void setSalvaging(boolean next) {
+        isSalvaging = next;
+        if (next) {
+            all().forEach(SessionRegistry::endForSalvage);
+        }
+    }
+
+    private static void endForSalvage(Session session) {
+        session.fail(FaultCode.BUSY, "this peer is salvaging its store");
+    }
+
     /** Damaged data ends only the sessions that need it. */
     @Override
     public void onStoreFailure(Session session, IbidException cause) {
@@ -315,7 +333,9 @@ public final class SessionRegistry implements SessionHost, SyncStatus.Connection
             return;
         }
         log.error("Remote peer {} cannot be served: {}", session.name(), cause.getMessage());
-        session.fail(FaultCode.BUSY, "this peer cannot read its own store", UNREADABLE_RETRY_MS);
+        boolean isSalvageDue =
+                cause instanceof DamagedFileException && !host.config().isServer();
+        session.fail(FaultCode.BUSY, "this peer cannot read its own store", isSalvageDue ? 0 : UNREADABLE_RETRY_MS);
     }
 
     @Override

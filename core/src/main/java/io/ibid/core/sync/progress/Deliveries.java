@@ -7,6 +7,7 @@ import io.ibid.core.env.Logs;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
+import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.decision.DeliveryStatus;
@@ -28,9 +29,11 @@ import io.ibid.core.sync.wire.EntryBounds;
 import io.ibid.core.sync.wire.SetAsideReason;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.Value;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -101,7 +104,7 @@ public final class Deliveries implements DeliveryStatus {
         this.clock = clock;
         this.writer = writer;
         this.setAside = setAside;
-        this.savedScopes = loadScopes(opened);
+        this.savedScopes = loadScopes(opened.image().snapshot());
         this.exposedUpTo = opened.commitId();
         List<Acknowledgement> saved = opened.acknowledgements();
         expectsRemotePeer = !saved.isEmpty()
@@ -221,8 +224,16 @@ public final class Deliveries implements DeliveryStatus {
         }
     }
 
-    private static @Nullable SyncScopes loadScopes(Published opened) {
-        if (!(LocalStateTable.get(opened.image().snapshot(), NAMESPACE, WITHHELD) instanceof Value.Struct names)) {
+    /** The collections that the stored acknowledgements of servers do not cover. */
+    public static Set<String> withheldFromServers(Snapshot snapshot) {
+        SyncScopes saved = loadScopes(snapshot);
+        return saved == null
+                ? Collections.emptySortedSet()
+                : saved.byCollection().keySet();
+    }
+
+    private static @Nullable SyncScopes loadScopes(Snapshot snapshot) {
+        if (!(LocalStateTable.get(snapshot, NAMESPACE, WITHHELD) instanceof Value.Struct names)) {
             return null;
         }
         SortedMap<String, SyncScope> withheld = new TreeMap<>();

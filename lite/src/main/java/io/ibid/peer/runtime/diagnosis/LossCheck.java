@@ -1,15 +1,37 @@
 package io.ibid.peer.runtime.diagnosis;
 
+import io.ibid.core.database.DamageWatch;
 import io.ibid.core.database.Database;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.file.Damage;
 import io.ibid.core.value.Value;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Sums up {@code system:losses}, with one finding for each reason. */
+/** Names damage of the store, and sums up {@code system:losses} with one finding for each reason. */
 final class LossCheck {
     private LossCheck() {}
+
+    static List<Finding> damage(Database database) {
+        DamageWatch watch = database.damageWatch();
+        IbidException damage = watch.damage();
+        if (damage == null) {
+            return List.of();
+        }
+        Finding finding = new Finding(
+                Cause.STORE_DAMAGED, "The store of this peer is damaged (" + Damage.withoutRemedy(damage) + ").");
+        IbidException failure = watch.lastFailure();
+        if (failure != null) {
+            return List.of(finding.withRemedy("The salvage has failed (" + failure.getMessage()
+                    + "). Remove that cause; the device retries by itself."));
+        }
+        return List.of(
+                watch.salvages()
+                        ? finding.withRemedy("The device salvages itself. Ask again in a few seconds.")
+                        : finding);
+    }
 
     static List<Finding> findings(Database database) {
         SortedMap<String, List<Value.Struct>> byReason = new TreeMap<>();

@@ -4,6 +4,8 @@ import static io.ibid.core.threshold.DiagnosisThreshold.FINDINGS_PER_CAUSE;
 
 import io.ibid.core.database.Database;
 import io.ibid.core.env.PeerKey;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.mesh.GraphHistory;
 import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.PresenceGraph;
@@ -74,8 +76,19 @@ public final class SyncDiagnosis implements SystemCollection {
     }
 
     private List<Finding> findings() {
-        return Stream.concat(syncFindings().stream(), LossCheck.findings(database).stream())
-                .toList();
+        List<Finding> findings = new ArrayList<>();
+        try {
+            findings.addAll(syncFindings());
+            findings.addAll(LossCheck.findings(database));
+        } catch (IbidException failure) {
+            // The damage that stops a check is itself the finding.
+            if (failure.code() != ErrorCode.STORE_CORRUPT
+                    || database.damageWatch().damage() == null) {
+                throw failure;
+            }
+        }
+        findings.addAll(LossCheck.damage(database));
+        return findings;
     }
 
     private List<Finding> syncFindings() {

@@ -3,6 +3,7 @@ package io.ibid.peer.runtime.folder;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.store.Store;
@@ -43,11 +44,24 @@ public final class DatabaseDirectory implements AutoCloseable {
     private final @Nullable ReserveFile reserve;
     private final DeviceKey deviceKey;
     private final Storage durable;
+    private final @Nullable SalvagingStorage salvaging;
     private final Storage scratch;
     private final Blobs blobs;
     private final MemoryAccounts memory;
 
+    /** What happens to a damaged store. */
+    public enum OnDamage {
+        /** For servers and commands, whose operator decides. */
+        REPORT,
+        /** For devices. */
+        SALVAGE
+    }
+
     public DatabaseDirectory(DatabaseOptions options) {
+        this(options, OnDamage.REPORT);
+    }
+
+    public DatabaseDirectory(DatabaseOptions options, OnDamage onDamage) {
         boolean inMemory = options.directory() == null;
         this.path = options.directory() == null
                 ? FileTree.temporary()
@@ -78,18 +92,22 @@ public final class DatabaseDirectory implements AutoCloseable {
             }
             FolderResidence residence = new FolderResidence(path.resolve(AUTH));
             ReplicaFolder.Marker replica = ReplicaFolder.marker(path);
-            Residence place;
+            boolean isReplicated = leadership != null || replica != null;
+            Residence place = isReplicated ? Residence.CLUSTER : inMemory ? Residence.UNKNOWN : residence;
+            this.identity = new StoreIdentity(options.databaseId(), deviceKey.publicPoint(), place);
+            Blobs local = FolderBlobs.inDatabase(path, cipher);
+            this.salvaging = onDamage == OnDamage.SALVAGE && !isReplicated && !inMemory
+                    ? DeviceStore.open(path, engine, options.profile(), identity, local)
+                    : null;
             if (leadership != null) {
-                place = Residence.CLUSTER;
                 this.durable = Store.cached(leadership.storage(), memory);
             } else if (replica != null) {
-                place = Residence.CLUSTER;
                 this.durable = new ReadOnlyStorage(store(engine, options), () -> ReplicaFolder.refusal(path, replica));
+            } else if (salvaging != null) {
+                this.durable = Store.cached(salvaging, memory);
             } else {
-                place = inMemory ? Residence.UNKNOWN : residence;
                 this.durable = inMemory ? new MemoryStorage() : store(engine, options);
             }
-            this.identity = new StoreIdentity(options.databaseId(), deviceKey.publicPoint(), place);
             releases.push(durable::close);
             if (leadership == null) {
                 // Closing does not wait for every reader, such as a poll of the sync status.
@@ -97,7 +115,6 @@ public final class DatabaseDirectory implements AutoCloseable {
             }
             this.scratch = new ScratchStorage(path.resolve("ditto_replication"), engine);
             releases.push(scratch::close);
-            Blobs local = FolderBlobs.inDatabase(path, cipher);
             this.blobs = leadership == null ? local : leadership.blobs(local);
         } catch (Throwable e) {
             close();
@@ -183,11 +200,16 @@ public final class DatabaseDirectory implements AutoCloseable {
 
     /** Opens the store of a locked directory. Never creates an empty store in place of one that was lost. */
     static Storage openStore(Path path, StoreEngine engine, Profile profile) {
+        requireStore(path, engine);
+        return engine.open(path.resolve(STORE), profile);
+    }
+
+    /** @throws IbidException {@code store/corrupt} if the directory has had a store, and has lost it */
+    static void requireStore(Path path, StoreEngine engine) {
         Path auth = path.resolve(AUTH);
         if (Files.exists(auth) && new FolderResidence(auth).isMarked()) {
             engine.requireExists(path.resolve(STORE));
         }
-        return engine.open(path.resolve(STORE), profile);
     }
 
     public Path path() {
@@ -217,6 +239,11 @@ public final class DatabaseDirectory implements AutoCloseable {
 
     public Storage durable() {
         return durable;
+    }
+
+    /** What lies below {@link #durable} in a directory that salvages itself; else null. */
+    public @Nullable SalvagingStorage salvaging() {
+        return salvaging;
     }
 
     public Storage scratch() {

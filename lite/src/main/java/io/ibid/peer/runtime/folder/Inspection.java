@@ -10,6 +10,8 @@ import io.ibid.core.store.Store;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.Finding;
 import io.ibid.core.store.image.BlobTable;
+import io.ibid.peer.runtime.thread.SecureRandomness;
+import io.ibid.peer.runtime.thread.SystemClock;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +34,13 @@ public final class Inspection {
     public static List<Finding> run(DatabaseOptions options) {
         DatabaseDirectory directory = new DatabaseDirectory(options);
         try {
+            directory.durable().verifyBlocks();
             finishInterrupted(directory.durable());
+            if (!directory.durable().doubts().isEmpty()) {
+                // The next opening would no longer find them.
+                Store.open(directory.durable(), directory.identity(), new SystemClock(), new SecureRandomness())
+                        .close();
+            }
             try (Snapshot snapshot = directory.durable().snapshot()) {
                 List<Finding> findings = new ArrayList<>(Check.run(snapshot));
                 findings.addAll(ContentCheck.run(new BlobTable(directory.durable()), directory.blobs()));

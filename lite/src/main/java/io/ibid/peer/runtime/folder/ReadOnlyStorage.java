@@ -24,6 +24,11 @@ record ReadOnlyStorage(Storage storage, Supplier<IbidException> refusal) impleme
     }
 
     @Override
+    public void verifyBlocks() {
+        storage.verifyBlocks();
+    }
+
+    @Override
     public long syncs() {
         return storage.syncs();
     }

@@ -1,22 +1,17 @@
 package io.ibid.peer.runtime.folder;
 
-import io.ibid.core.attachment.ContentCheck;
-import io.ibid.core.env.Blobs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.platform.AboveApi26;
-import io.ibid.core.storage.Storage;
-import io.ibid.core.store.check.Finding;
-import io.ibid.core.store.check.Rebuild;
+import io.ibid.core.salvage.SpareNames;
+import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.store.check.SalvageReport;
-import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.disk.DurableFile;
 import io.ibid.peer.encryption.DataCipher;
-import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
-import io.ibid.peer.runtime.thread.SecureRandomness;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -39,7 +34,7 @@ public final class Salvage {
     private static final String ATTACHMENTS = "ditto_attachments";
     static final String KEPT_PREFIX = "ibid_damaged-";
 
-    /** Holds the copy of what is readable, and the store that is built from it. */
+    /** Holds the new store until it is complete. */
     static final String WORK = "ibid_salvage";
 
     /**
@@ -131,25 +126,13 @@ public final class Salvage {
     }
 
     private long rebuild(StoreIdentity identity, SalvageReport report) throws IOException {
-        try (Storage readable = engine.scratch(work.resolve("readable"));
-                Storage rebuilt = engine.open(work.resolve(STORE), Profile.SMALL)) {
-            boolean isComplete = engine.salvage(store, readable, Rebuild::version, report::loss);
-            long documents = Rebuild.run(readable, isComplete, rebuilt, identity, new SecureRandomness(), report);
-            dropDamagedContents(rebuilt, report);
-            return documents;
-        }
-    }
-
-    private void dropDamagedContents(Storage rebuilt, SalvageReport report) {
-        Blobs blobs = FolderBlobs.inDatabase(folder, cipher);
-        BlobTable table = new BlobTable(rebuilt);
-        for (List<Finding> findings = ContentCheck.run(table, blobs);
-                !findings.isEmpty();
-                findings = ContentCheck.run(table, blobs)) {
-            findings.forEach(
-                    finding -> report.loss("dropped the attachment " + finding.key() + ": " + finding.problem()));
-            Rebuild.dropContents(rebuilt, findings.stream().map(Finding::key).toList());
-        }
+        StoreSalvage salvage = new StoreSalvage(
+                DeviceStore.surroundings(identity, FolderBlobs.inDatabase(folder, cipher)),
+                StoreSalvage.Mode.THOROUGH,
+                SpareNames.read(new DiskFolder(store), cipher.forStore()),
+                report);
+        engine.salvage(store, work.resolve(STORE), salvage);
+        return salvage.documents();
     }
 
     /** The next opening deletes the files that the new store has lost track of. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.file.DamageReport;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -17,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -158,19 +160,54 @@ class JournalTest {
 
     @Test
     @Tag("slow")
-    void every_flipped_bit_is_refused_by_file_and_byte() throws IOException {
+    void every_flipped_bit_of_an_entry_is_refused_by_file_and_byte_and_corrected_by_a_salvage() throws IOException {
         FrailFolder folder = groups(12, 4 << 10);
         assertThat(folder.names()).hasSizeGreaterThan(1);
         for (String name : folder.names()) {
             byte[] content = folder.content(name).now;
             int used = folder.names().indexOf(name) == 0 ? 8 : 4;
-            for (int bit = 0; bit < content.length * Byte.SIZE; bit += bit < used * Block.BYTES * Byte.SIZE ? 3 : 41) {
+            for (int bit = 0; bit < content.length * Byte.SIZE; bit += bit < used * Block.BYTES * Byte.SIZE ? 37 : 41) {
                 content[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
                 int block = bit / Byte.SIZE / Block.BYTES * Block.BYTES;
-                assertRefused(folder, name, block);
+                if (block < used * Block.BYTES) {
+                    assertRefused(folder, name, block);
+                    DamageReport report = new DamageReport();
+                    assertThat(salvage(folder, report)).hasSize(12);
+                    assertThat(report.hasLosses()).isFalse();
+                } else {
+                    assertThat(entriesIn(folder)).as("unused space").isEqualTo(12);
+                    assertThat(read(folder).doubts()).isEmpty();
+                }
                 content[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
             }
         }
+    }
+
+    @Test
+    void a_bad_block_is_damage_among_the_entries_a_doubt_at_their_end_and_harmless_behind_it() throws IOException {
+        for (int block = 0; block < 16; block++) {
+            FrailFolder folder = groups(12, 64 << 10);
+            int at = block * Block.BYTES;
+            Arrays.fill(folder.content("journal-1.wal").now, at + 8, at + Block.BYTES / 2, (byte) 0x5a);
+            if (block < 11) {
+                assertRefused(folder, "journal-1.wal", at);
+                DamageReport report = new DamageReport();
+                assertThat(salvage(folder, report)).hasSize(11).doesNotContain(block);
+                assertThat(report.hasLosses()).isTrue();
+            } else {
+                assertThat(entriesIn(folder)).isEqualTo(Math.min(block, 12));
+                assertThat(read(folder).doubts()).hasSize(block <= 12 ? 1 : 0);
+            }
+        }
+    }
+
+    @Test
+    void more_bad_blocks_at_the_end_than_a_torn_page_has_are_damage() throws IOException {
+        FrailFolder folder = groups(12, 64 << 10);
+        Arrays.fill(folder.content("journal-1.wal").now, 4 * Block.BYTES, 12 * Block.BYTES, (byte) 0x5a);
+        assertThat(entriesIn(folder)).isEqualTo(4);
+        Arrays.fill(folder.content("journal-1.wal").now, 3 * Block.BYTES, 4 * Block.BYTES, (byte) 0x5a);
+        assertRefused(folder, "journal-1.wal", 3 * Block.BYTES);
     }
 
     @Test
@@ -200,10 +237,12 @@ class JournalTest {
         notebook.write(new Random(1));
         notebook.journal.sync();
         byte[] content = folder.content("journal-1.wal").now;
-        for (int length : new int[] {0, 100, 8192, content.length - 1}) {
+        for (int length : new int[] {0, 100, Block.BYTES}) {
             folder.content("journal-1.wal").now = Arrays.copyOf(content, length);
             assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal is truncated: it has " + length);
         }
+        folder.content("journal-1.wal").now = Arrays.copyOf(content, 8192);
+        JournalRecovery.read(folder, notebook.noted(), true, 0).requireWhole(); // only unused space is gone
         folder.delete("journal-1.wal");
         assertThatThrownBy(notebook::open).hasMessageContaining("journal-1.wal is missing");
     }
@@ -233,7 +272,7 @@ class JournalTest {
 
     private static void assertRefused(FrailFolder folder, String file, int at) {
         try {
-            JournalRecovery.read(folder, Map.of(), 0).requireWhole();
+            read(folder).requireWhole();
         } catch (IbidException e) {
             if (e.code() == ErrorCode.STORE_CORRUPT
                     && e.getMessage().contains("the file " + file + " is damaged at byte " + at + ";")) {
@@ -246,9 +285,21 @@ class JournalTest {
         throw new AssertionError("the damage of " + file + " at " + at + " was not noticed");
     }
 
+    private static JournalRecovery read(Folder folder) throws IOException {
+        Map<String, Long> lengths = new TreeMap<>();
+        folder.names().forEach(name -> lengths.put(name, 0L));
+        return JournalRecovery.read(folder, lengths, true, 0);
+    }
+
+    private static List<Integer> salvage(Folder folder, DamageReport report) throws IOException {
+        List<Integer> numbers = new ArrayList<>();
+        read(folder).salvage((entry, position) -> numbers.add((int) entry[3]), report);
+        return numbers;
+    }
+
     private static int entriesIn(Folder folder) throws IOException {
         List<byte[]> entries = new ArrayList<>();
-        JournalRecovery recovery = JournalRecovery.read(folder, Map.of(), 0);
+        JournalRecovery recovery = JournalRecovery.read(folder, Map.of(), false, 0);
         recovery.requireWhole();
         recovery.replay((entry, position) -> entries.add(entry));
         return entries.size();

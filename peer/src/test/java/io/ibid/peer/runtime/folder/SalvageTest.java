@@ -144,8 +144,8 @@ class SalvageTest {
     void damage_behind_the_last_commit_loses_nothing() throws IOException {
         Path journal = killedAfterInserts();
         flipBit(journal, Files.size(journal) - 1);
-        assertCorrupt(journal);
-        assertThat(salvage().documents()).isEqualTo(100);
+        assertThat(Inspection.run(DatabaseOptions.peer(folder(), ID))).isEmpty();
+        assertThat(rows("SELECT * FROM system:losses")).isEmpty();
         assertThat(rows(ALL)).hasSize(100);
     }
 
@@ -176,8 +176,8 @@ class SalvageTest {
             }
             FileTree.delete(store());
             Files.move(temporary.resolve("killed"), store());
-            flipBit(store().resolve("journal-1.wal"), 10_000);
-            assertThat(salvage().losses()).anyMatch(loss -> loss.contains("of the journal onwards"));
+            cut(store().resolve("journal-1.wal"), 10_000);
+            assertThat(salvage().losses()).anyMatch(loss -> loss.contains("journal-1.wal is truncated"));
             try (OpenDatabase database = open(folder())) {
                 assertThat(Folders.run(database, ALL)).hasSizeLessThan(40);
                 Folders.run(database, "INSERT INTO c DOCUMENTS ({'_id': 40, 'n': 2})");
@@ -215,6 +215,7 @@ class SalvageTest {
         Path table = closedWithOneTable();
         for (long at : new long[] {100, 100_000, 120_000, 200_000}) {
             flipBit(table, at);
+            flipBit(table, at + 1); // a single bit would be corrected
         }
         assertCorrupt(table);
         Salvage.Outcome outcome = salvage();
@@ -235,6 +236,7 @@ class SalvageTest {
         Path table = closedWithOneTable();
         String content = Files.readString(table, StandardCharsets.ISO_8859_1);
         flipBit(table, content.lastIndexOf("ibid"));
+        flipBit(table, content.lastIndexOf("ibid") + 1);
         Salvage.Outcome outcome = salvage();
         assertThat(Files.readAllLines(outcome.kept().resolve("rescued-1.jsonl")))
                 .hasSize(300)

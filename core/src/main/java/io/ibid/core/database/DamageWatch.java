@@ -1,0 +1,147 @@
+package io.ibid.core.database;
+
+import io.ibid.core.env.Env;
+import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.salvage.SalvagingStorage;
+import io.ibid.core.storage.file.Damage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/**
+ * Notices damage of the store's files. A server only reports it. A device salvages its store while it runs: it ends its sessions, waits for
+ * the writes in flight, and repairs the files in one task of the loop, so that no other task meets a closed storage. Loop only, unless a
+ * method says otherwise.
+ */
+public final class DamageWatch {
+    private static final Logger LOG = Logs.of(DamageWatch.class);
+
+    private static final long FIRST_PAUSE_MS = 1_000;
+    private static final long PAUSE_MS_MAX = 10 * 60_000;
+
+    private final Database database;
+    private final Env env;
+    private final AtomicReference<@Nullable IbidException> damage = new AtomicReference<>();
+    private final List<Runnable> waiting = new ArrayList<>();
+    private volatile @Nullable SalvagingStorage storage;
+    private volatile @Nullable IbidException lastFailure;
+
+    /** Doubles with each salvage, so that a disk that keeps failing does not occupy the device. */
+    private long pauseMs;
+
+    private long notBeforeMs = Long.MIN_VALUE;
+    private boolean isSalvaging;
+
+    DamageWatch(Database database, Env env) {
+        this.database = database;
+        this.env = env;
+    }
+
+    /** Before the loop runs. */
+    void start() {
+        env.durable().watchDamage(found -> {
+            if (damage.compareAndSet(null, found)) {
+                env.timers().after(0, () -> onDamage(found));
+            }
+        });
+    }
+
+    /** Any thread. */
+    void salvageWith(SalvagingStorage salvaging) {
+        storage = salvaging;
+        env.timers().after(0, this::schedule);
+    }
+
+    /** Any thread. The first damage that was met since the database was opened or salvaged; null for none. */
+    public @Nullable IbidException damage() {
+        return damage.get();
+    }
+
+    /** Any thread. Whether this database salvages itself. */
+    public boolean salvages() {
+        return storage != null;
+    }
+
+    /** Any thread. Why the last salvage has failed; null if it has not. */
+    public @Nullable IbidException lastFailure() {
+        return lastFailure;
+    }
+
+    /** Calls back once the salvage in flight has ended; at once if there is none. */
+    public void afterSalvage(Runnable next) {
+        schedule();
+        if (isSalvaging) {
+            waiting.add(next);
+        } else {
+            next.run();
+        }
+    }
+
+    private void onDamage(IbidException found) {
+        if (storage == null) {
+            LOG.error("The store of database {} is damaged: {}", database.databaseId(), found.getMessage());
+        } else {
+            LOG.warn(
+                    "The store of database {} is damaged, and will be salvaged: {}",
+                    database.databaseId(),
+                    Damage.withoutRemedy(found));
+            schedule();
+        }
+    }
+
+    private void schedule() {
+        SalvagingStorage salvaging = storage;
+        if (salvaging == null
+                || isSalvaging
+                || damage.get() == null
+                || env.clock().monotonicMs() < notBeforeMs) {
+            return;
+        }
+        isSalvaging = true;
+        // The writes of the ended sessions are ahead in the queue, so none of their resume tokens outlives the salvage.
+        database.sync().pauseForSalvage();
+        database.writer().runAlone("The salvage of the store", () -> salvage(salvaging));
+    }
+
+    private void salvage(SalvagingStorage salvaging) {
+        IbidException found = damage.get();
+        lastFailure = null;
+        try {
+            try {
+                // No cache of commits knows the next one.
+                salvaging.salvage(database.store().head().commitId() + 1);
+                damage.set(null);
+            } finally {
+                if (salvaging.isOpen()) {
+                    database.writer().restartAfterSalvage();
+                }
+            }
+        } catch (IbidException failure) {
+            damage.compareAndSet(null, found);
+            lastFailure = failure;
+            LOG.error(
+                    "Salvaging the store of database {} failed, and will be retried: {}",
+                    database.databaseId(),
+                    failure.getMessage());
+        }
+        isSalvaging = false;
+        pause();
+        List<Runnable> released = List.copyOf(waiting);
+        waiting.clear();
+        released.forEach(Runnable::run);
+        if (salvaging.isOpen()) {
+            database.onSalvaged();
+        }
+    }
+
+    private void pause() {
+        long nowMs = env.clock().monotonicMs();
+        boolean wasQuiet = notBeforeMs == Long.MIN_VALUE || nowMs - notBeforeMs > PAUSE_MS_MAX;
+        pauseMs = wasQuiet ? FIRST_PAUSE_MS : Math.min(2 * pauseMs, PAUSE_MS_MAX);
+        notBeforeMs = nowMs + pauseMs;
+        env.timers().after(pauseMs + 1, this::schedule);
+    }
+}

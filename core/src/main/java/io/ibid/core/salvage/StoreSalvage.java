@@ -1,0 +1,124 @@
+package io.ibid.core.salvage;
+
+import io.ibid.core.attachment.ContentSalvage;
+import io.ibid.core.env.Blobs;
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.Randomness;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.DamageReport;
+import io.ibid.core.store.check.DamagedTables;
+import io.ibid.core.store.check.Rebuild;
+import io.ibid.core.store.check.SalvageReport;
+import io.ibid.core.store.decision.GeneratedId;
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.store.image.Metadata;
+import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.value.ByteReader;
+import io.ibid.core.value.ByteWriter;
+import java.util.List;
+
+/**
+ * One salvage of a store. First the engine makes the files readable and fills the {@link #damage} report. Then {@link #finish} makes the
+ * tables agree with each other, and lists the losses. Between the two, a {@link #mark} in the store carries the report over a crash.
+ * Confined to one thread.
+ */
+public final class StoreSalvage {
+    /** What a salvage needs besides the store. */
+    public record Surroundings(StoreIdentity identity, Blobs blobs, Clock clock, Randomness randomness) {}
+
+    /** Who has asked for the salvage. */
+    public enum Mode {
+        /** Nobody. The tables are rebuilt only if entries were lost, and the files of attachments are not read. */
+        UNASKED,
+        /** An operator, or an entry that cannot be decoded. */
+        THOROUGH
+    }
+
+    private static final byte[] MARKS = Keys.meta(Keys.SALVAGING);
+
+    private final Surroundings surroundings;
+    private final DamageReport damage = new DamageReport();
+    private final Mode mode;
+    private final List<Batch.Put> spareEntries;
+    private final SalvageReport report;
+    private long leastCommit;
+    private long documents;
+
+    /** @param spareEntries what {@link SpareNames} has kept of the store */
+    public StoreSalvage(Surroundings surroundings, Mode mode, List<Batch.Put> spareEntries, SalvageReport report) {
+        this.surroundings = surroundings;
+        this.mode = mode;
+        this.spareEntries = spareEntries;
+        this.report = report;
+    }
+
+    /** A running database has shown commits that the salvaged store must not give again. */
+    void continueFrom(long commit) {
+        leastCommit = commit;
+    }
+
+    public DamageReport damage() {
+        return damage;
+    }
+
+    /** How many documents a rebuilt store has. */
+    public long documents() {
+        return documents;
+    }
+
+    /** Its key is random, so that it hides no mark of an earlier salvage that a crash has interrupted. */
+    public Batch mark() {
+        Batch batch = new Batch();
+        if (!damage.sentences().isEmpty()) {
+            ByteWriter value = new ByteWriter().blob(damage.lostFirstBytes());
+            damage.sentences().forEach(value::text);
+            int number = (int) surroundings.randomness.below(Integer.MAX_VALUE);
+            batch.put(Keys.meta(Keys.SALVAGING, number), value.toByteArray());
+        }
+        return batch;
+    }
+
+    /** Completes the salvage of a readable storage, durably. It can be repeated after a failure or a crash. */
+    public void finish(Storage storage) {
+        try (DamagedTables tables = new DamagedTables(storage, damage, report, surroundings.clock.wallMs())) {
+            tables.forEach(MARKS, (key, value) -> {
+                ByteReader in = new ByteReader(value);
+                damage.addLostFirstBytes(in.blob());
+                while (in.remaining() > 0) {
+                    damage.note(in.text());
+                }
+            });
+            boolean rebuilds = damage.hasLosses() || mode == Mode.THOROUGH;
+            Rebuild rebuild = new Rebuild(tables);
+            long head = rebuilds ? rebuild.findHead() : 0;
+            if (rebuilds) {
+                SpareNames.restore(spareEntries, tables, head);
+            }
+            for (String sentence : damage.sentences()) {
+                tables.lose(
+                        new Loss(Loss.DAMAGED, sentence).withUndelivered(damage.hasLosses() ? null : Boolean.FALSE));
+            }
+            if (rebuilds) {
+                rebuild(rebuild, tables, Math.max(head, leastCommit));
+            }
+            tables.clear(MARKS);
+            tables.endStep();
+        }
+    }
+
+    private void rebuild(Rebuild rebuild, DamagedTables tables, long head) {
+        StoreIdentity identity = surroundings.identity;
+        rebuild.metadata(
+                new Metadata.Identity(
+                        identity.databaseId(),
+                        identity.devicePublicKey(),
+                        GeneratedId.ofStore(surroundings.randomness),
+                        0),
+                head);
+        documents = rebuild.documents(new AcknowledgedCommits(tables));
+        new ContentSalvage(tables, surroundings.blobs, mode == Mode.THOROUGH).run();
+        rebuild.dropWhatCheckRefuses();
+    }
+}

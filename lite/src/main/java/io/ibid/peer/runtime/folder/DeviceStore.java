@@ -1,0 +1,80 @@
+package io.ibid.peer.runtime.folder;
+
+import io.ibid.core.env.Blobs;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.salvage.SalvagingStorage;
+import io.ibid.core.salvage.StoreFiles;
+import io.ibid.core.salvage.StoreSalvage;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.file.KeptFiles;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.peer.disk.DiskFolder;
+import io.ibid.peer.engine.Profile;
+import io.ibid.peer.engine.StoreEngine;
+import io.ibid.peer.runtime.thread.SecureRandomness;
+import io.ibid.peer.runtime.thread.SystemClock;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Opens the store of a device's locked folder so that it salvages itself. */
+final class DeviceStore {
+    private DeviceStore() {}
+
+    static StoreSalvage.Surroundings surroundings(StoreIdentity identity, Blobs blobs) {
+        return new StoreSalvage.Surroundings(identity, blobs, new SystemClock(), new SecureRandomness());
+    }
+
+    static SalvagingStorage open(
+            Path folder, StoreEngine engine, Profile profile, StoreIdentity identity, Blobs blobs) {
+        Path store = folder.resolve(DatabaseDirectory.STORE);
+        List<String> knownDamage = List.of();
+        try {
+            DatabaseDirectory.requireStore(folder, engine);
+        } catch (IbidException missing) {
+            if (missing.code() != ErrorCode.STORE_CORRUPT) {
+                throw missing;
+            }
+            knownDamage = List.of("the directory " + DatabaseDirectory.STORE + " or its manifest is missing");
+            FileTree.create(store);
+        }
+        StoreFiles inPlace = engine.repairedInPlace(store, profile);
+        StoreFiles files = inPlace != null ? inPlace : new ReplacedFiles(folder, store, engine, profile);
+        return SalvagingStorage.open(files, surroundings(identity, blobs), knownDamage);
+    }
+
+    /** A store whose salvage builds a new one, which then takes its place. Such a store has no key. */
+    private record ReplacedFiles(Path database, Path store, StoreEngine engine, Profile profile) implements StoreFiles {
+        @Override
+        public Folder folder() {
+            return new DiskFolder(store);
+        }
+
+        @Override
+        public StoreCipher cipher() {
+            return StoreCipher.NONE;
+        }
+
+        @Override
+        public Storage open() {
+            return engine.open(store, profile);
+        }
+
+        @Override
+        public void repair(StoreSalvage salvage) {
+            try (FolderUpdate update = new FolderUpdate(database)) {
+                Path staged = update.stage(DatabaseDirectory.STORE);
+                engine.salvage(store, staged, salvage);
+                for (String file : salvage.damage().files()) {
+                    KeptFiles.keep(folder(), file, new DiskFolder(staged));
+                }
+                update.commit(StoreKind.of(database));
+            } catch (IOException e) {
+                throw new IbidException(ErrorCode.STORE_BACKEND, "cannot salvage the store " + store + ": " + e, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.ibid.peer.runtime.folder;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.threshold.DiskThreshold;
+import io.ibid.core.threshold.Tuning;
+import io.ibid.core.value.Value;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.statement.ExecuteOptions;
+import io.ibid.testkit.Wait;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** A device repairs its own store, delivers what is intact, lists what is not, and ends equal to its server. */
+@Tag("slow")
+@ParameterizedClass
+@EnumSource(FolderKind.class)
+class SelfSalvageTest {
+    private static final String LOST_WORK =
+            "SELECT document_id AS _id FROM system:losses WHERE was_undelivered AND collection = 'orders' ORDER BY document_id";
+
+    /** A block of RocksDB has 8 KiB. */
+    private static final int BLOCK_ORDERS_MAX = 20;
+
+    @Parameter
+    private FolderKind kind;
+
+    @TempDir
+    private Path temporary;
+
+    private Till till;
+
+    @BeforeEach
+    void open() {
+        till = new Till(kind, temporary.resolve("till"));
+    }
+
+    @AfterEach
+    void close() {
+        till.close();
+    }
+
+    /** As for a large store, whose damage is only met while it runs. */
+    private static Tuning.Scope withoutVerification() {
+        return Tuning.production().with(DiskThreshold.VERIFIED_STORE_BYTES, 0).install();
+    }
+
+    /** Each of the first orders is on the server or listed, and later ones arrive too. Returns how many are listed. */
+    private int assertDeliveredOrListed(int orders) {
+        till.connect();
+        till.awaitEqual();
+        List<String> ids = new ArrayList<>(Folders.run(till.server, "SELECT _id FROM orders"));
+        List<String> lost = till.run(LOST_WORK);
+        assertThat(ids)
+                .doesNotContainAnyElementsOf(lost.isEmpty() ? List.of("") : lost)
+                .hasSize(orders - lost.size());
+        till.order(orders, orders + 1);
+        till.awaitEqual();
+        assertThat(till.run("SELECT COUNT(*) AS n FROM orders")).containsExactly("{\"n\":" + (ids.size() + 1) + "}");
+        till.device.close();
+        assertThat(Inspection.run(kind.options(till.folder))).isEmpty();
+        return lost.size();
+    }
+
+    private void spoilMiddleOfLargestTable(int bytes) throws IOException {
+        Path table = till.tables().getFirst();
+        Till.flip(table, Files.size(table) / 2, bytes);
+    }
+
+    @Test
+    void a_flipped_bit_costs_plain_sorted_files_nothing_and_the_others_one_block() throws IOException {
+        till.order(0, 60);
+        till.device.close();
+        spoilMiddleOfLargestTable(1);
+        till.open();
+        assertThat(till.run("SELECT message FROM system:sync_diagnosis WHERE cause = 'data_lost'"))
+                .singleElement()
+                .asString()
+                .containsAnyOf(".table", ".sst");
+        assertThat(till.files(".bak")).hasSize(1);
+        boolean isCorrected = kind == FolderKind.SORTED_FILES;
+        assertThat(assertDeliveredOrListed(60)).isBetween(isCorrected ? 0 : 1, isCorrected ? 0 : BLOCK_ORDERS_MAX);
+    }
+
+    @Test
+    void a_running_device_salvages_itself_and_its_observers_follow() throws IOException {
+        till.order(0, 60);
+        till.device.close();
+        spoilMiddleOfLargestTable(2);
+        try (Tuning.Scope scope = withoutVerification()) {
+            till.open();
+            AtomicInteger shown = new AtomicInteger(-1);
+            till.device.observe(
+                    "SELECT * FROM orders",
+                    Value.Struct.EMPTY,
+                    ExecuteOptions.FLEXIBLE,
+                    result -> shown.set(result.rest().size()));
+            Wait.until(() -> shown.get() > 0);
+            assertThat(assertDeliveredOrListed(60))
+                    .isBetween(1, BLOCK_ORDERS_MAX)
+                    .isEqualTo(61 - shown.get());
+        }
+    }
+
+    @Test
+    void damage_that_sync_meets_first_strands_nothing() throws IOException {
+        till.order(0, 60);
+        till.device.close();
+        spoilMiddleOfLargestTable(2);
+        try (Tuning.Scope scope = withoutVerification()) {
+            till.open();
+            till.connect();
+            Wait.until(() -> Folders.run(till.server, Till.ORDERS).size() >= 60 - BLOCK_ORDERS_MAX);
+            till.device.sync().stop();
+            assertThat(assertDeliveredOrListed(60)).isBetween(1, BLOCK_ORDERS_MAX);
+        }
+    }
+
+    @Test
+    void a_synced_document_is_fetched_again_when_the_server_changes_it() throws IOException {
+        till.order(0, 60);
+        till.syncAndClose();
+        spoilMiddleOfLargestTable(2);
+        try (Tuning.Scope scope = withoutVerification()) {
+            till.open();
+            Folders.run(till.server, "UPDATE orders SET state = 'paid'");
+            assertThat(assertDeliveredOrListed(60)).isZero();
+            till.open();
+            assertThat(till.run("SELECT _id FROM orders WHERE state = 'paid'")).hasSize(60);
+            assertThat(till.run("SELECT * FROM system:losses WHERE collection = 'orders'"))
+                    .hasSizeBetween(1, BLOCK_ORDERS_MAX);
+        }
+    }
+
+    @Test
+    void a_damaged_block_of_the_journal_costs_only_its_own_commit() throws IOException {
+        till.order(0, 40);
+        till.kill();
+        Till.flip(till.files(".wal").getFirst(), 10_000, 2);
+        till.open();
+        till.connect();
+        till.awaitEqual();
+        assertThat(till.run(Till.ORDERS)).hasSize(39);
+        assertThat(till.run("SELECT detail FROM system:losses"))
+                .anyMatch(row -> row.contains("journal-1.wal is damaged at byte 9728"));
+    }
+
+    @Test
+    void the_orders_of_later_files_outlive_the_file_with_the_names() throws IOException {
+        till.order(0, 30);
+        till.syncAndClose();
+        till.open();
+        till.order(30, 35);
+        till.photograph(1_000);
+        till.photograph(300_000);
+        till.kill();
+        for (Path table : till.tables()) {
+            Files.delete(table);
+        }
+        till.open();
+        assertThat(assertDeliveredOrListed(35)).isZero();
+        till.photos.forEach(
+                photo -> till.server.attachments().find(photo).orElseThrow().close());
+    }
+
+    @Test
+    void a_photo_outlives_the_rows_that_describe_it() throws IOException {
+        till.photograph(20_000);
+        till.photograph(300_000);
+        till.order(0, 20);
+        till.device.close();
+        Till.flip(till.tables().getFirst(), 40, 2);
+        till.open();
+        assertThat(till.run("SELECT * FROM system:losses")).isNotEmpty();
+        assertThat(assertDeliveredOrListed(20)).isZero();
+        till.server.attachments().find(till.photos.getLast()).orElseThrow().close();
+    }
+
+    @Test
+    void a_device_without_its_store_fetches_everything_again() {
+        till.order(0, 5);
+        till.syncAndClose();
+        FileTree.delete(till.store());
+        assertThatThrownBy(() -> OpenDatabase.open(kind.options(till.folder))).hasMessageContaining("is missing");
+        till.open();
+        assertThat(till.run("SELECT detail FROM system:losses")).anyMatch(row -> row.contains("ditto_store"));
+        assertThat(assertDeliveredOrListed(5)).isZero();
+    }
+
+    @Test
+    void a_copy_that_is_unpacked_over_a_killed_folder_opens_also_on_a_server() throws IOException {
+        till.order(0, 3);
+        till.device.close();
+        Folders.copy(till.folder, temporary.resolve("copy"));
+        till.open();
+        till.order(3, 6);
+        till.reopen();
+        till.order(6, 9);
+        till.connect();
+        till.awaitEqual();
+        till.kill();
+        Folders.copy(temporary.resolve("copy"), till.folder);
+        till.device = OpenDatabase.open(kind.options(till.folder));
+        assertThat(till.run(Till.ORDERS)).hasSize(3);
+        assertThat(till.run("SELECT detail FROM system:losses"))
+                .singleElement()
+                .asString()
+                .contains("journal-1.wal belongs to another state");
+        assertThat(till.files(".wal.bak")).hasSize(1);
+        assertThat(assertDeliveredOrListed(9)).isZero();
+    }
+}
