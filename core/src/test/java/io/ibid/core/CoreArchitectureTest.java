@@ -53,8 +53,8 @@ class CoreArchitectureTest {
         IMPORTS.put("replication", List.of("store", "storage", "value", "env"));
         IMPORTS.put("live", List.of("store", "query", "value", "env"));
         IMPORTS.put("auth", List.of("query", "value", "env"));
-        IMPORTS.put("channel", List.of("auth", "store", "value", "env"));
         IMPORTS.put("attachment", List.of("auth", "channel", "store", "storage", "value", "env"));
+        IMPORTS.put("channel", List.of("auth", "store", "crdt", "value", "env"));
         IMPORTS.put(
                 "sync",
                 List.of(

@@ -443,6 +443,6 @@ class RestoredServerTest {
 
         shop.restoreAndConnect();
         assertThat(losses(shop.server)).containsExactly("2", "shared");
-        assertThat(losses(shop.till)).doesNotContain("shared");
+        assertThat(losses(shop.till)).containsExactly("2");
     }
 }

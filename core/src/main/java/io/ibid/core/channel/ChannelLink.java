@@ -1,9 +1,11 @@
 package io.ibid.core.channel;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
+import java.util.function.Predicate;
 
 /** The link to one remote peer, as the side channels see it. Loop only. */
 public interface ChannelLink {
@@ -75,6 +77,11 @@ public interface ChannelLink {
 
     /** The store that the remote peer's changes come from. */
     StoreId storeId();
+
+    /** Accepts the actors under which that store writes. It is costly, so keep the result. */
+    default Predicate<Actor> deriveActors() {
+        return actor -> false;
+    }
 
     /** Records a fault of the remote peer that does not end the session. The peer's status shows it as the last error. */
     void reportFault(String description);

@@ -1,6 +1,8 @@
 package io.ibid.core.redelivery;
 
 import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.env.Logs;
 import io.ibid.core.redelivery.LossMessage.Delivered;
@@ -18,11 +20,14 @@ import io.ibid.core.value.MalformedException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /**
  * A server's end of the channel of losses: tells a device which of its delivered versions are missing here, and lists those in
- * {@code system:losses}. It lists only documents that the device may write, and reveals only those that it may read. Loop only.
+ * {@code system:losses}. It lists only documents that the device may write, and of those that it may not read it reveals
+ * only whether its own events are here. Loop only.
  */
 final class LossResponder {
     private static final Logger log = Logs.of(LossResponder.class);
@@ -31,6 +36,9 @@ final class LossResponder {
     private final Writer writer;
     private boolean isAnswering;
     private boolean hasWarned;
+
+    /** Derived on first use. */
+    private @Nullable Predicate<Actor> deviceActors;
 
     LossResponder(ChannelLink link, Writer writer) {
         this.link = link;
@@ -57,6 +65,17 @@ final class LossResponder {
         });
     }
 
+    private VersionVector ownEvents(VersionVector version) {
+        if (deviceActors == null) {
+            deviceActors = link.deriveActors();
+        }
+        VersionVector own = VersionVector.EMPTY;
+        for (int i = 0; i < version.size(); i++) {
+            own = deviceActors.test(version.actor(i)) ? own.with(new Dot(version.hlc(i), version.actor(i))) : own;
+        }
+        return own;
+    }
+
     private void warnOnce(List<Loss> losses) {
         if (!losses.isEmpty() && !hasWarned) {
             hasWarned = true;
@@ -69,7 +88,10 @@ final class LossResponder {
     /** The rights are read on the loop, and the store under the write lock. */
     private final class Answer {
         private final List<Delivered> documents;
-        private final BitSet readable = new BitSet();
+
+        /** For each document, the events about which the device may learn. */
+        private final List<VersionVector> revealed = new ArrayList<>();
+
         private final BitSet writable = new BitSet();
         private final BitSet missing = new BitSet();
         private final List<Loss> losses = new ArrayList<>();
@@ -78,8 +100,9 @@ final class LossResponder {
         Answer(List<Delivered> documents) {
             this.documents = documents;
             for (int i = 0; i < documents.size(); i++) {
-                readable.set(i, link.mayRead(documents.get(i).key()));
-                writable.set(i, link.mayWrite(documents.get(i).key()));
+                Delivered document = documents.get(i);
+                revealed.add(link.mayRead(document.key()) ? document.version() : ownEvents(document.version()));
+                writable.set(i, link.mayWrite(document.key()));
             }
             String user = link.grant().userId();
             this.loss = new Loss(
@@ -92,11 +115,9 @@ final class LossResponder {
         Change decide(Head head) {
             for (int i = 0; i < documents.size(); i++) {
                 Delivered document = documents.get(i);
-                if (lacks(head.newest(), document.key(), document.version())) {
-                    missing.set(i, readable.get(i));
-                    if (writable.get(i)) {
-                        losses.add(loss.withDocument(document.key()));
-                    }
+                missing.set(i, lacks(head.newest(), document.key(), revealed.get(i)));
+                if (writable.get(i) && lacks(head.newest(), document.key(), document.version())) {
+                    losses.add(loss.withDocument(document.key()));
                 }
             }
             return losses.isEmpty() ? Change.NOTHING : head.addLosses(losses);
@@ -111,6 +132,8 @@ final class LossResponder {
         }
         Image image = state.image();
         int collection = image.collection(key.collection());
-        return image.eviction(collection, key.id()) == null && !new PurgeRecords(image).contains(collection, key.id());
+        return !version.isEmpty()
+                && image.eviction(collection, key.id()) == null
+                && !new PurgeRecords(image).contains(collection, key.id());
     }
 }

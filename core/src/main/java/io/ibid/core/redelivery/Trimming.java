@@ -4,6 +4,7 @@ import io.ibid.core.auth.Permissions;
 import io.ibid.core.env.CoalescingTimer;
 import io.ibid.core.env.Env;
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
@@ -88,7 +89,7 @@ public final class Trimming {
 
     public void onCommit(Commit commit) {
         if (commit.evicts()) {
-            scheduleFor(new DeliveredEvictions(commit.after().image()).totals());
+            scheduleFor(totals());
         }
     }
 
@@ -116,9 +117,13 @@ public final class Trimming {
         }
     }
 
+    /** If the totals cannot be read, some copies are assumed, so that a pass meets the failure and reports it to its caller. */
     private Totals totals() {
         try (Published now = published.get()) {
             return new DeliveredEvictions(now.image()).totals();
+        } catch (IbidException unreadable) {
+            log.debug("Reading the totals of the delivered evictions failed: {}", unreadable.getMessage());
+            return new Totals(1, 1);
         }
     }
 
@@ -252,10 +257,10 @@ public final class Trimming {
             } else if (failure != null || totals().documents() > 0) {
                 nextPass.schedule(INTERVAL_MS);
             }
+            done.accept(failure);
             if (!steps.isEmpty()) {
                 onTrimmed.run();
             }
-            done.accept(failure);
         }
     }
 

@@ -11,16 +11,19 @@ import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
+import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.User;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +40,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>I16: every acknowledged write reaches the server with its attachments, once its user has a login that permits it.
  *   <li>I17: a device reports no write or content of its present user as synced that the server lacks.
  *   <li>I18: what a user has left is not visible to the next one, and does not leave the device under rights that its author lacked.
+ *   <li>I21: a write that a restored server has lost comes back, or its device lists the loss.
  * </ul>
  */
 public final class ShopOracle {
@@ -95,6 +99,9 @@ public final class ShopOracle {
     private final Map<DocumentKey, VersionVector> evictedByServer = new TreeMap<>();
 
     private final Map<String, byte[]> photos = new TreeMap<>();
+
+    /** The peers that a restore has set back. */
+    private final BitSet restored = new BitSet();
 
     private record Authored(int device, String user, DocumentKey key) {}
 
@@ -166,6 +173,7 @@ public final class ShopOracle {
 
     /** A restore of the device loses its contents. One of the server may bring back tokens whose contents the devices have released. */
     public void restored(int peer) {
+        restored.set(peer);
         writes.stream()
                 .filter(write -> peer == SERVER || peer == write.device())
                 .forEach(write -> write.content = null);
@@ -411,12 +419,39 @@ public final class ShopOracle {
                 throw new Violation("I16", "the server lacks " + write + ", or its content");
             }
         }
+        writes.forEach(this::requireBackOrListed);
         photos.forEach((name, bytes) -> {
             byte[] stored = peers.get(SERVER).blobs().content(name);
             if (stored != null && !Arrays.equals(stored, bytes)) {
                 throw new Violation("I16", "the server has other bytes than were attached as " + name);
             }
         });
+    }
+
+    private void requireBackOrListed(Write write) {
+        // A device whose files fill up or are salvaged keeps nothing of its delivered evictions.
+        boolean isKept =
+                !restored.get(write.device()) && peers.get(write.device()).files() == null;
+        if (!restored.get(SERVER) || !oracle.shares().count("I21", isOwed(write) && isKept)) {
+            return;
+        }
+        try (Published state = published(peers.get(SERVER))) {
+            Record record = state.record(write.key);
+            if ((record == null || !record.vv().covers(write.dot()))
+                    && !evictedByServer.containsKey(write.key)
+                    && !isListed(peers.get(write.device()), write.key)) {
+                throw new Violation("I21", "the server has lost " + write + ", and that peer does not list it");
+            }
+        }
+    }
+
+    /** A row without a document stands for those that a server of an earlier release cannot name. */
+    private static boolean isListed(SimulatedPeer device, DocumentKey key) {
+        return Objects.requireNonNull(device.process()).database().losses().rows().stream()
+                .filter(row -> row.get("reason").equals(Value.of(Loss.SERVER_ROLLBACK)))
+                .anyMatch(row -> row.get("collection").equals(Value.NULL)
+                        || (row.get("collection").equals(Value.of(key.collection()))
+                                && row.get("document_id").equals(key.id().value())));
     }
 
     private static Published published(SimulatedPeer peer) {

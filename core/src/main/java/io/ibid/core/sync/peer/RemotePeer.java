@@ -1,9 +1,12 @@
 package io.ibid.core.sync.peer;
 
 import io.ibid.core.auth.Grant;
+import io.ibid.core.crdt.Actor;
+import io.ibid.core.crdt.Author;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
+import java.util.function.Predicate;
 
 /**
  * A remote peer as its HELLO and its credential describe it. Immutable.
@@ -24,6 +27,11 @@ public record RemotePeer(
         boolean isUpstream) {
     private static final long HOUR_MS = 3_600_000;
 
+    // A peer's authors are hashes of its keys, and only so many are tried. An event of another one counts as somebody
+    // else's.
+    private static final int EPOCHS = 256;
+    private static final int SUCCESSORS = 7;
+
     public boolean isServer() {
         return grant.isServer();
     }
@@ -31,6 +39,11 @@ public record RemotePeer(
     /** The same peer after it has renewed its login. */
     public RemotePeer with(Grant renewed) {
         return new RemotePeer(peerKey, storeId, renewed, claimsServer, tombstoneTtlHours, capabilities, isUpstream);
+    }
+
+    /** Accepts the actors under which its store writes. This takes about 2,000 hashes, so keep the result. */
+    public Predicate<Actor> deriveActors() {
+        return Author.actorsOf(peerKey.bytes(), storeId.bytes(), EPOCHS, SUCCESSORS);
     }
 
     /** Whether it accepts a new credential within a session. */

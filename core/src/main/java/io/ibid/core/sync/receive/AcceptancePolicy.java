@@ -1,7 +1,6 @@
 package io.ibid.core.sync.receive;
 
 import io.ibid.core.crdt.Actor;
-import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.SubscriptionQuery;
@@ -30,10 +29,6 @@ import org.jspecify.annotations.Nullable;
  * So no remote peer can push what was not requested. Built on the loop, and read under the write lock.
  */
 final class AcceptancePolicy implements Reception {
-    // A sender's authors are hashes of its keys, and only so many are tried. A change by another one stays refused.
-    private static final int SENDER_EPOCHS = 256;
-    private static final int SENDER_SUCCESSORS = 7;
-
     private final Access access;
     private final RemotePeer remote;
     private final VersionVerifier verifier;
@@ -109,8 +104,7 @@ final class AcceptancePolicy implements Reception {
     @Override
     public boolean isWrittenBySender(VersionVector events) {
         if (senderActors == null) {
-            senderActors = Author.actorsOf(
-                    remote.peerKey().bytes(), remote.storeId().bytes(), SENDER_EPOCHS, SENDER_SUCCESSORS);
+            senderActors = remote.deriveActors();
         }
         return IntStream.range(0, events.size()).mapToObj(events::actor).allMatch(senderActors);
     }

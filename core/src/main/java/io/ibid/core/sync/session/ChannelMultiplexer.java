@@ -4,6 +4,7 @@ import io.ibid.core.auth.Grant;
 import io.ibid.core.channel.ChannelId;
 import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.channel.SideChannel;
+import io.ibid.core.crdt.Actor;
 import io.ibid.core.env.PeerKey;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.StoreId;
@@ -16,6 +17,7 @@ import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 
 /** Connects one session to the side channels, and routes each of their frames by its first byte. Loop only. */
 final class ChannelMultiplexer {
@@ -160,6 +162,11 @@ final class ChannelMultiplexer {
         @Override
         public StoreId storeId() {
             return peer.storeId();
+        }
+
+        @Override
+        public Predicate<Actor> deriveActors() {
+            return peer.deriveActors();
         }
 
         @Override
