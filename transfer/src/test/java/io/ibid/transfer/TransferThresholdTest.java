@@ -97,6 +97,18 @@ class TransferThresholdTest {
             }
         }
         assertThat(db.run("SELECT * FROM c")).isEmpty();
+        jsonInACellCountsAsItIsParsed(db);
+    }
+
+    private void jsonInACellCountsAsItIsParsed(TestDatabase db) throws IOException {
+        Path sparse = db.write("sparse.csv", "a\n\"[" + "123456789,".repeat(10_000) + "0]\"");
+        Path dense = db.write("dense.csv", "a\n\"[" + "[[[[0]]]],".repeat(10_000) + "0]\"");
+        try (Tuning.Scope scope = production.with(IMPORT_RECORD_BYTES, 1 << 20).install()) {
+            db.importFile(sparse, TestDatabase.typed("lists"));
+            assertThatThrownBy(() -> db.importFile(dense, TestDatabase.typed("lists")))
+                    .hasMessageContaining("dense.csv, line 2: the record that begins here is too large");
+        }
+        assertThat(db.run("SELECT * FROM lists")).hasSize(1);
     }
 
     private void warningsAreCounted(TestDatabase db) throws IOException {
