@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 class SortedStorageTest {
     private static final int ENTRIES = 4_000;
+    private static final int JOURNALLED = 3_000;
     private static final int VALUE_BYTES = 500;
     private static final long BYTES = (long) ENTRIES * VALUE_BYTES;
 
@@ -371,6 +372,61 @@ class SortedStorageTest {
         folder.setCapacity(Long.MAX_VALUE);
         fill(background::runAll);
         assertThat(count(storage)).isEqualTo(ENTRIES);
+    }
+
+    /** The disk of a process that was killed with two memtables of 1 MiB in its journal, whose files have half of that. */
+    private static SimulatedFolder killedWithLongJournal(StoreOptions large) {
+        SimulatedFolder disk = new SimulatedFolder();
+        try (Storage first = SortedStorage.open(disk, large)) {
+            for (int i = 0; i < JOURNALLED; i += 20) {
+                Batch batch = puts(i, i + 20);
+                batch.remove(key(i / 2 - 1));
+                first.write(batch);
+                first.sync();
+            }
+            assertThat(disk.names()).noneMatch(name -> name.endsWith(".table"));
+            return disk.afterKill();
+        }
+    }
+
+    private static StoreOptions large(long memtableBytes) {
+        MemoryAccount plenty = MemoryAccounts.ofHeap(1 << 30).of(MemoryUse.STORE);
+        return new StoreOptions(StoreCipher.NONE, new ManualBackground(), memtableBytes, plenty, warning -> {});
+    }
+
+    /** @param memtableBytes of the next process. If it is small, the replay itself freezes a memtable */
+    @ParameterizedTest
+    @ValueSource(ints = {1 << 20, 400 << 10})
+    void a_journal_that_does_not_fit_beside_its_table_is_flushed_in_pieces(int memtableBytes) {
+        SimulatedFolder disk = killedWithLongJournal(large(1 << 20));
+        disk.setCapacity(disk.usedBytes() + 400_000);
+        List<SimulatedFolder> cuts = new ArrayList<>();
+        try (Storage reopened = SortedStorage.open(disk, large(memtableBytes))) {
+            var content = Workload.content(reopened);
+            assertThat(count(reopened)).isEqualTo(JOURNALLED - JOURNALLED / 20 + 1);
+            long writtenBefore = disk.writtenBytes();
+            for (int retry = 0; retry < 3; retry++) {
+                assertThatThrownBy(() -> reopened.write(new Batch())).hasMessageContaining("the disk is full");
+            }
+            assertThat(disk.writtenBytes()).as("no table was started").isEqualTo(writtenBefore);
+
+            disk.setCapacity(disk.usedBytes() + 700_000);
+            Random random = new Random(memtableBytes);
+            disk.setHook((operation, file) -> {
+                cuts.add(disk.afterPowerCut(random));
+                return true;
+            });
+            reopened.write(new Batch());
+            disk.setHook((operation, file) -> true);
+
+            assertThat(Workload.content(reopened)).isEqualTo(content);
+            assertThat(cuts).hasSizeGreaterThan(30);
+            for (SimulatedFolder cut : cuts) {
+                try (Storage recovered = SortedStorage.open(cut, large(memtableBytes))) {
+                    assertThat(Workload.content(recovered)).isEqualTo(content);
+                }
+            }
+        }
     }
 
     @Test

@@ -10,6 +10,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -92,6 +94,7 @@ public final class Journal implements AutoCloseable {
 
     private final Segments segments;
     private final Framing framing = new Framing();
+    private final SortedMap<String, Long> recoveredEnds = new TreeMap<>();
 
     private List<byte[]> waiting = new ArrayList<>();
     private long waitingBytes;
@@ -145,6 +148,7 @@ public final class Journal implements AutoCloseable {
         doubts = List.copyOf(recovery.doubts().values());
         recovery.replay(replay);
         restart(Math.max(Block.boundary(settled), recovery.behind()));
+        recoveredEnds.putAll(recovery.fileEnds());
         return recovery.isEmpty() && next() == settled;
     }
 
@@ -176,6 +180,11 @@ public final class Journal implements AutoCloseable {
     /** The names of a journal's files in the folder. */
     public static List<String> files(Folder folder) throws IOException {
         return Segments.names(folder);
+    }
+
+    /** The files that {@link #recover} has read. They may be deleted through the result until {@link #clear}. */
+    public RecoveredFiles recoveredFiles() {
+        return new RecoveredFiles(folder, home, recoveredEnds);
     }
 
     /** The position from which entries continue after {@link #clear}. */

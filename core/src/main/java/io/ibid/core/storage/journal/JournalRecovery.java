@@ -181,6 +181,13 @@ final class JournalRecovery {
         return doubts;
     }
 
+    /** The position behind the last block of each file that has any, by its name. */
+    SortedMap<String, Long> fileEnds() {
+        SortedMap<String, Long> ends = new TreeMap<>();
+        runs.forEach(run -> ends.merge(run.file(), run.behind() * Block.CONTENT_BYTES, Math::max));
+        return ends;
+    }
+
     /** Hands on the whole entries before the first missing block. */
     void replay(Journal.Replay replay) throws IOException {
         replay(position, replay);

@@ -114,12 +114,14 @@ public final class SortedStorage implements Storage {
             log = new WriteAheadLog(folder, options, catalog);
             log.recover(this::replay);
             log.doubts().forEach(doubt -> options.warnings().accept("In the store " + folder + ", " + doubt));
+            flusher.onRecovered(log.recoveredFiles());
             tryInBackground(this::checkpoint); // on a full disk the storage still opens for reading
         }
     }
 
     private void replay(Batch batch) {
         head.write(head.view().active().with(batch));
+        flusher.onReplayed(batch, position());
         // The journal holds two memtables, unless a process with more memory wrote it.
         if (head.view().active().weight() > 2 * options.memtableLimit() && flusher.isIdle()) {
             tryInBackground(this::flushAll);

@@ -16,7 +16,7 @@ final class TableWriter implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 
     /** Tables leave this much of the disk to the manifest. */
-    private static final int HEADROOM_BYTES = 64 << 10;
+    static final int HEADROOM_BYTES = 64 << 10;
 
     private final TableFiles files;
     private final TableName name;

@@ -6,6 +6,7 @@ import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.OpenFile;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.journal.Journal;
+import io.ibid.core.storage.journal.RecoveredFiles;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import java.util.List;
@@ -60,6 +61,10 @@ final class WriteAheadLog implements AutoCloseable {
 
     LogPosition position() {
         return codec.position();
+    }
+
+    RecoveredFiles recoveredFiles() {
+        return journal.recoveredFiles();
     }
 
     boolean isEmpty() {
