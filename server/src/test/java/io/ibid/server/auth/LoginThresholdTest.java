@@ -94,6 +94,9 @@ final class LoginThresholdTest {
             WebhookProvider webhook = service.webhook(FakeProvider.TIMEOUT);
             service.replies(200, " ".repeat(300_000));
             assertThatThrownBy(() -> webhook.authenticate("demo", "t")).hasMessageContaining("more than 262144 bytes");
+            service.replies(200, "[" + "[[[[0]]]],".repeat(20_000) + "0]");
+            assertThatThrownBy(() -> webhook.authenticate("demo", "t"))
+                    .hasMessageContaining("need more memory than the limit of 4 MiB");
             service.script = request -> FakeProvider.accept("ann", "north");
             assertThat(webhook.authenticate("demo", "t").userId()).isEqualTo("ann");
         }
