@@ -13,6 +13,7 @@ import io.ibid.core.store.decision.WriteSettings;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.StoreId;
 import io.ibid.core.sync.wire.Message;
+import io.ibid.simulation.disk.Destruction;
 import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.fault.Faults;
 import io.ibid.simulation.fault.FileFaults;
@@ -55,6 +56,7 @@ import io.ibid.simulation.workload.Workload;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.SplittableRandom;
@@ -190,6 +192,7 @@ public final class SimulationRun implements Cluster {
             }
             if (plan.isOnFiles(i)) {
                 peer.useFiles(inspection);
+                peer.onSalvaged = () -> inspection.run(() -> salvaged(peer));
             }
             peers.add(peer);
         }
@@ -496,6 +499,10 @@ public final class SimulationRun implements Cluster {
             throw new Violation("I20", failure);
         }
         trace.add(peer.address(), "failed", String.valueOf(failure.getMessage()));
+        startLater(peer);
+    }
+
+    private void startLater(SimulatedPeer peer) {
         time.after(REOPENING_US, () -> {
             if (peer.process() == null) {
                 start(peer);
@@ -511,9 +518,11 @@ public final class SimulationRun implements Cluster {
                     "start",
                     "at commit " + state.commitId() + " " + guarantees.subscribed(number)
                             + (peer.release == Release.CURRENT ? "" : " as " + peer.release));
+            boolean isRestored = peer.takeRestored();
+            noteDestruction(peer, state, isRestored);
             judgement.started(number, state);
             secrets.started(number, state);
-            if (peer.takeRestored()) {
+            if (isRestored) {
                 oracle.restored(number, state);
             } else {
                 oracle.reopened(number, state);
@@ -523,6 +532,29 @@ public final class SimulationRun implements Cluster {
             }
         }
         IndexOracle.check(peer);
+    }
+
+    /** The oracles treat a salvage as a restart. They cannot read a store that a failed salvage has left closed, so that process ends. */
+    private void salvaged(SimulatedPeer peer) {
+        if (Objects.requireNonNull(peer.files()).isOpen()) {
+            trace.add(peer.address(), "salvage", "");
+            started(peer, Objects.requireNonNull(peer.process()));
+        } else {
+            trace.add(peer.address(), "crash", "after a failed salvage");
+            peer.die(false);
+            startLater(peer);
+        }
+    }
+
+    private void noteDestruction(SimulatedPeer peer, Published state, boolean isRestored) {
+        FileDisk files = peer.files();
+        if (files != null) {
+            Destruction destruction = files.takeDestruction();
+            oracle.damaged(peer.number(), state, destruction::covers, isRestored);
+            if (shop != null) {
+                shop.oracle.damaged(peer.number(), state, destruction::covers);
+            }
+        }
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ibid.core.threshold.Ablation;
+import io.ibid.simulation.oracle.Shares;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
@@ -50,6 +51,21 @@ class SimulationRunTest {
     @Tag("slow")
     void runs_with_tiny_thresholds_and_restored_folders_keep_every_promise() {
         run(0, 9, RunOptions.USUAL.tiny());
+    }
+
+    @Test
+    @Tag("slow")
+    void storms_that_damage_files_keep_every_promise_and_destroy_some_writes() {
+        RunOptions options = RunOptions.STORMY.tiny();
+        long destroyedWrites = 0;
+        for (long seed = 0; seed < 40 || (destroyedWrites == 0 && seed < 400); seed++) {
+            if (options.plan(seed).damagesFiles()) {
+                Shares.Share destroyed =
+                        run(seed, seed, options).getFirst().shares().get("I20");
+                destroyedWrites += destroyed == null ? 0 : destroyed.checked();
+            }
+        }
+        assertThat(destroyedWrites).isPositive();
     }
 
     /** {@link RuleTest} runs the first forty. */

@@ -5,6 +5,7 @@ import io.ibid.simulation.machine.Cluster;
 import io.ibid.simulation.machine.FileDisk;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntPredicate;
@@ -37,7 +38,10 @@ public final class FileFaults {
         this.faults = faults;
         this.isServer = isServer;
         this.random = random;
-        kinds.addAll(List.of(Kind.READ_ERRORS, Kind.WRITE_ERRORS, Kind.FULL));
+        Arrays.stream(Kind.values()).filter(kind -> random.nextBoolean()).forEach(kinds::add);
+        if (kinds.isEmpty() || random.nextBoolean()) {
+            kinds.add(Kind.DAMAGE);
+        }
     }
 
     /** One more, if the peer is on files. */

@@ -3,13 +3,19 @@ package io.ibid.simulation.machine;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.salvage.SalvagingStorage;
+import io.ibid.core.salvage.SortedFiles;
+import io.ibid.core.salvage.StoreFiles;
+import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.Background;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.simulation.disk.Destruction;
 import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.disk.SimulatedFolder;
 import java.io.IOException;
@@ -55,6 +61,10 @@ public final class FileDisk implements Disk {
     private @Nullable PowerCut powerCut;
     private @Nullable Storage storage;
     private boolean wasTroubled;
+    /** Whether a bit was ever flipped or the power cut, which may have torn a sector. */
+    private boolean mayBeDamaged;
+
+    private Destruction destruction = new Destruction();
 
     /** A power cut that waits for one of the next operations. */
     private static final class PowerCut {
@@ -106,15 +116,86 @@ public final class FileDisk implements Disk {
         return true;
     }
 
+    /** Opens the store as a server does, which repairs nothing unasked. */
     Storage open(Background background) {
-        StoreOptions options = new StoreOptions(
+        storage = SortedStorage.open(folder, options(background));
+        return storage;
+    }
+
+    /**
+     * Opens the store as a device does.
+     *
+     * @param onSalvage called inside each salvage, at the opening or later
+     */
+    SalvagingStorage openSalvaging(Background background, StoreSalvage.Surroundings surroundings, Runnable onSalvage) {
+        noteDestruction();
+        SortedFiles files = new SortedFiles(folder, StoreCipher.NONE, () -> options(background), opened -> {});
+        SalvagingStorage salvaging = SalvagingStorage.open(new WatchedFiles(files, onSalvage), surroundings, List.of());
+        storage = salvaging;
+        return salvaging;
+    }
+
+    private StoreOptions options(Background background) {
+        return new StoreOptions(
                 StoreCipher.NONE,
                 background,
                 4 << 10 << random.nextInt(4),
                 MemoryAccounts.ofHeap(HEAP_BYTES).of(MemoryUse.STORE),
                 warning -> {});
-        storage = SortedStorage.open(folder, options);
-        return storage;
+    }
+
+    /** Notes what is destroyed before a salvage changes the files. */
+    private final class WatchedFiles implements StoreFiles {
+        private final StoreFiles files;
+        private final Runnable onSalvage;
+
+        WatchedFiles(StoreFiles files, Runnable onSalvage) {
+            this.files = files;
+            this.onSalvage = onSalvage;
+        }
+
+        @Override
+        public Folder folder() {
+            return files.folder();
+        }
+
+        @Override
+        public StoreCipher cipher() {
+            return files.cipher();
+        }
+
+        @Override
+        public Storage open() {
+            return files.open();
+        }
+
+        @Override
+        public void repair(StoreSalvage salvage) {
+            if (!mayBeDamaged) {
+                throw new AssertionError("a store is salvaged although nothing has damaged its files");
+            }
+            noteDestruction();
+            onSalvage.run();
+            files.repair(salvage);
+        }
+    }
+
+    private void noteDestruction() {
+        if (folder.isDamaged()) {
+            destruction.add(folder);
+        }
+    }
+
+    /** What the openings and salvages since the last call have found destroyed, or may have. */
+    public Destruction takeDestruction() {
+        Destruction taken = destruction;
+        destruction = new Destruction();
+        return taken;
+    }
+
+    /** False after a salvage that has failed, and has left the store unusable until the next one. */
+    public boolean isOpen() {
+        return !(storage instanceof SalvagingStorage salvaging) || salvaging.isOpen();
     }
 
     // ---- faults
@@ -173,6 +254,7 @@ public final class FileDisk implements Disk {
             case SEVERAL_BITS -> random.nextInt(2, 9);
             case GARBAGE_SECTOR -> 4 * sectorBytes;
         };
+        mayBeDamaged = true;
         for (int i = 0; i < flips; i++) {
             folder.flip(name, sector + random.nextInt(sectorBytes), random.nextInt(Byte.SIZE));
         }
@@ -200,7 +282,8 @@ public final class FileDisk implements Disk {
 
     @Override
     public FileDisk cutPower() {
-        return next(folder.afterPowerCut(random));
+        mayBeDamaged = true;
+        return next(folder.afterTearingPowerCut(random));
     }
 
     @Override
@@ -212,13 +295,17 @@ public final class FileDisk implements Disk {
         SimulatedFolder left = powerCut == null ? null : powerCut.left;
         FileDisk next = new FileDisk(random, inspection, left == null ? files : left);
         next.setTrouble(trouble, capacityBytes);
+        next.mayBeDamaged = mayBeDamaged || left != null;
+        next.destruction = destruction;
         next.wasTroubled = trouble != null || left != null;
         return next;
     }
 
     @Override
     public FileDisk copy(long seed) {
-        return new FileDisk(new Random(seed), inspection, folder.afterKill());
+        FileDisk copy = new FileDisk(new Random(seed), inspection, folder.afterKill());
+        copy.mayBeDamaged = mayBeDamaged;
+        return copy;
     }
 
     @Override

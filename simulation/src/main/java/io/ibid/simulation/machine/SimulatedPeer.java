@@ -20,6 +20,8 @@ import io.ibid.core.mesh.PeerDescription;
 import io.ibid.core.mesh.RadioScheduler;
 import io.ibid.core.query.SubscriptionQuery;
 import io.ibid.core.relay.VersionSigner;
+import io.ibid.core.salvage.SalvagingStorage;
+import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.settings.Parameters;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.storage.Cursor;
@@ -104,6 +106,9 @@ public final class SimulatedPeer {
 
     /** From the next start on. */
     public Release release = Release.CURRENT;
+
+    /** Called right after a running process has salvaged its store, or has failed to. */
+    public Runnable onSalvaged = () -> {};
 
     /** Makes a further interceptor for each process. */
     public Supplier<Interceptor> interceptor = () -> Interceptor.NONE;
@@ -295,6 +300,16 @@ public final class SimulatedPeer {
         return was;
     }
 
+    private void afterSalvage(Process salvaging) {
+        if (process == salvaging) {
+            time.after(0, () -> {
+                if (process == salvaging) {
+                    onSalvaged.run();
+                }
+            });
+        }
+    }
+
     private Residence residence() {
         String here = "place " + place;
         return new Residence() {
@@ -335,10 +350,24 @@ public final class SimulatedPeer {
         private Database open() {
             MemoryAccounts memory = MemoryAccounts.ofHeap(HEAP_BYTES);
             StoreIdentity identity = new StoreIdentity(databaseId, key, residence());
-            Storage durable = switch (disk) {
-                case PowerCutStorage storage -> storage;
-                case FileDisk files -> files.open(this::inBackground);
-            };
+            FileDisk files = files();
+            if (files == null || isServer) {
+                return open(
+                        identity,
+                        Store.cached(files == null ? disk() : files.open(this::inBackground), memory),
+                        memory);
+            }
+            SalvagingStorage salvaging = files.openSalvaging(
+                    this::inBackground,
+                    new StoreSalvage.Surroundings(identity, blobs, this, this),
+                    () -> afterSalvage(this));
+            Storage durable = Store.cached(salvaging, memory);
+            Database opened = salvaging.openSalvaged(durable, () -> open(identity, durable, memory));
+            opened.salvageWith(salvaging);
+            return opened;
+        }
+
+        private Database open(StoreIdentity identity, Storage durable, MemoryAccounts memory) {
             Env env = new Env(
                     this,
                     this,
@@ -349,7 +378,7 @@ public final class SimulatedPeer {
                     this::dial,
                     new SimulatedSignatures(PeerKey.of(key)),
                     blobs,
-                    Store.cached(durable, memory),
+                    durable,
                     scratch,
                     memory);
             boolean isServer = SimulatedPeer.this.isServer || isRegional;

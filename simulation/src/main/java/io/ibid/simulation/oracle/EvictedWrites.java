@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Invariant I15: EVICT loses no write of the evicting device. The write reaches another peer, or the device still has it. */
 final class EvictedWrites {
     private final Guarantees guarantees;
+    private final DestroyedWrites destroyed;
     private final Shares shares;
     /** By peer and document: the commit of its first eviction. */
     private final Map<Integer, TreeMap<DocumentKey, Long>> evictedByPeer = new TreeMap<>();
@@ -25,7 +26,8 @@ final class EvictedWrites {
     /** Peers whose folder was put back, and so lost writes for another reason. */
     private final BitSet restored = new BitSet();
 
-    EvictedWrites(Guarantees guarantees, Shares shares) {
+    EvictedWrites(Guarantees guarantees, DestroyedWrites destroyed, Shares shares) {
+        this.destroyed = destroyed;
         this.shares = shares;
         this.guarantees = guarantees;
     }
@@ -67,6 +69,7 @@ final class EvictedWrites {
             for (Written transaction : writes.apply(key)) {
                 Dot dot = transaction.dot(key);
                 if (transaction.origin() == device
+                        && !destroyed.contains(transaction, key)
                         && !covers(copy, dot)
                         && !covers(state.record(key), dot)
                         && !hasArrived(device, key, dot)) {
@@ -83,7 +86,7 @@ final class EvictedWrites {
         return record != null && record.vv().covers(dot);
     }
 
-    private boolean hasArrived(int device, DocumentKey key, Dot dot) {
+    boolean hasArrived(int device, DocumentKey key, Dot dot) {
         return everShown.getOrDefault(key, new TreeMap<>()).entrySet().stream()
                 .anyMatch(shown -> shown.getKey() != device && shown.getValue().covers(dot));
     }

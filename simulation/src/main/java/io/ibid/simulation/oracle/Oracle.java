@@ -37,6 +37,7 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +55,7 @@ public final class Oracle {
     /** Documents that have had a gap at some peer. */
     private final TreeSet<DocumentKey> everLost = new TreeSet<>();
 
+    private final DestroyedWrites destroyedWrites = new DestroyedWrites();
     private final EvictedWrites evictedWrites;
     private final int watchedOneIn;
     private final List<Written> written = new ArrayList<>();
@@ -74,7 +76,7 @@ public final class Oracle {
     /** @param watchedOneIn looks at one document of so many: each that it looks at costs something at every commit of every peer */
     public Oracle(Guarantees guarantees, int watchedOneIn) {
         this.guarantees = guarantees;
-        this.evictedWrites = new EvictedWrites(guarantees, shares);
+        this.evictedWrites = new EvictedWrites(guarantees, destroyedWrites, shares);
         this.watchedOneIn = watchedOneIn;
     }
 
@@ -438,6 +440,13 @@ public final class Oracle {
         shown.evicted.clear();
         loseUnshownCopies(peer, state);
         List<Written> fresh = seeAll(peer, state);
+        if (!shown.destroyed.isEmpty()) {
+            // Damage may also have destroyed a part of a commit that no reader has seen.
+            inheritGaps(shown, shown.destroyed);
+            everLost.addAll(shown.destroyed);
+            guarantees.wentBack();
+            shown.destroyed.clear();
+        }
         state.tokens().keySet().forEach(sender -> inheritGaps(peer, state, sender));
         shown.gaps.openSince(state.commitId()).forEach(key -> closeGapIfBack(shown, key, state.commitId()));
         for (Written transaction : List.copyOf(written)) {
@@ -448,6 +457,42 @@ public final class Oracle {
             }
         }
         check(peer, shown, state, fresh);
+    }
+
+    /**
+     * Precedes {@link #reopened} or {@link #restored} for a peer whose files may be damaged. A destroyed document then counts as evicted, so I8
+     * still demands all others, and I4 demands that it comes back.
+     */
+    public void damaged(int peer, Published state, Predicate<DocumentKey> isDestroyed, boolean isRestored) {
+        Shown shown = shown(peer);
+        if (!peerByStore.containsKey(state.storeId())) {
+            forgetStoresOf(peer);
+            guarantees.restored(peer);
+        }
+        for (DocumentKey key : truth.keySet()) {
+            if (!isDestroyed.test(key)) {
+                continue;
+            }
+            shown.evicted.merge(key, shown.latest(key), VersionVector::join);
+            shown.destroyed.add(key);
+            guarantees.rolledBack(peer, key);
+            for (Written transaction : byDocument.getOrDefault(key, List.of())) {
+                if (transaction.origin() == peer && destroyedWrites.addUnlessKept(transaction, key, state)) {
+                    transactionByTick.remove(peer + " " + transaction.time());
+                    boolean wasVisible = shown.latest(key).covers(transaction.dot(key));
+                    if (shares.count("I20", !isRestored)
+                            && wasVisible
+                            && !evictedWrites.hasArrived(peer, key, transaction.dot(key))) {
+                        DestroyedWrites.requireListed(peer, state, key, "transaction " + transaction.id());
+                    }
+                }
+            }
+        }
+    }
+
+    /** Whether damage has destroyed the transaction's write of the document on its device. */
+    boolean isDestroyed(Written transaction, DocumentKey key) {
+        return destroyedWrites.contains(transaction, key);
     }
 
     /** A crash may come after a document was written and hidden again, before readers have seen either. */
@@ -489,6 +534,9 @@ public final class Oracle {
         Shown shown = shown(peer);
         guarantees.restrictions().opened(peer, state.commitId());
         shown.noteChain(state);
+        shown.history
+                .values()
+                .forEach(versions -> versions.tailMap(state.commitId(), false).clear());
         List<Written> fresh = new ArrayList<>();
         // INITIAL documents belong to no transaction, and a crash may come between their commit and its publication.
         TreeSet<DocumentKey> keys = new TreeSet<>(truth.keySet());

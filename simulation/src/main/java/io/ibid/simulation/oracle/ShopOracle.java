@@ -5,8 +5,10 @@ import io.ibid.core.crdt.Dot;
 import io.ibid.core.crdt.Slot;
 import io.ibid.core.crdt.Slots;
 import io.ibid.core.crdt.VersionVector;
+import io.ibid.core.database.Database;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.Undelivered;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.change.Touch;
 import io.ibid.core.store.decision.Head;
@@ -30,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -179,6 +182,39 @@ public final class ShopOracle {
                 .forEach(write -> write.content = null);
     }
 
+    /** A device need not deliver a content whose rows are destroyed, but must list it unless the server has it. */
+    public void damaged(int device, Published state, Predicate<AttachmentId> isDestroyed) {
+        for (Write write : writes) {
+            if (write.device() == device && write.content != null && isDestroyed.test(write.content)) {
+                if (isOwed(write) && peers.get(SERVER).process() != null && lacksContent(write)) {
+                    DestroyedWrites.requireListed(device, state, write.key, write.content);
+                }
+                write.content = null;
+            }
+        }
+    }
+
+    /** A content whose file is damaged is excused once its device lists it. */
+    private void excuseListedContents(SimulatedPeer peer, Database database, Published state) {
+        for (Write write : writes) {
+            AttachmentId content = write.content;
+            if (write.device() == peer.number()
+                    && content != null
+                    && peer.blobs().wasDamaged(content.toString())
+                    && isListedAsDamaged(database, state, content)) {
+                write.content = null;
+            }
+        }
+    }
+
+    private static boolean isListedAsDamaged(Database database, Published state, AttachmentId content) {
+        return database.losses().rows().stream()
+                        .anyMatch(row -> row.get("attachment_id").equals(Value.of(content.toString())))
+                || database.sync().status().undelivered().list(state).stream()
+                        .anyMatch(work ->
+                                content.equals(work.content()) && work.reason().equals(Undelivered.CONTENT_DAMAGED));
+    }
+
     public void published(int peer, Commit commit) {
         for (Touch touch : commit.touched()) {
             Record record = commit.after().record(touch.key());
@@ -240,8 +276,9 @@ public final class ShopOracle {
         for (SimulatedPeer peer : peers.subList(1, peers.size())) {
             SimulatedPeer.Process process = peer.process();
             if (process != null && process.hasAppliedLogin()) {
-                requireSyncedAtServer(peer, process);
                 try (Published state = process.database().published()) {
+                    excuseListedContents(peer, process.database(), state);
+                    requireSyncedAtServer(peer, process);
                     requireHidden(peer.number(), state);
                 }
             }
@@ -306,6 +343,7 @@ public final class ShopOracle {
     private boolean isOwed(Write write) {
         return !write.isGivenUp
                 && !isDeletedUnseen(write)
+                && !oracle.isDestroyed(write.transaction, write.key)
                 && oracle.isAcknowledged(write.transaction)
                 && !isScoped(write);
     }

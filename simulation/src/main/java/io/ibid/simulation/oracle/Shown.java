@@ -10,6 +10,7 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What one peer's readers have been shown. */
@@ -20,6 +21,9 @@ final class Shown {
     final BitSet seen = new BitSet();
     /** The versions whose eviction was decided: a crash may come between their commit and its publication. */
     final TreeMap<DocumentKey, VersionVector> evicted = new TreeMap<>();
+
+    /** The documents that damage has destroyed, until the oracle has seen the state that is left. */
+    final TreeSet<DocumentKey> destroyed = new TreeSet<>();
 
     /** What all that depends on. */
     final TreeMap<DocumentKey, VersionVector> need = new TreeMap<>();

@@ -2,6 +2,7 @@ package io.ibid.simulation.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryAccounts;
@@ -57,6 +58,8 @@ final class CrashRun {
     private int operations;
     private int cuts;
     private boolean injectsErrors;
+    /** Whether the store is being changed. The reads that compare it with the model do not fail. */
+    private boolean isActing;
 
     /** Kept here, because the store would catch it in a background step. */
     private @Nullable Throwable violation;
@@ -87,34 +90,50 @@ final class CrashRun {
         return cuts;
     }
 
-    private Storage open(SimulatedFolder disk, Background background, long memtableBytes) {
+    private Storage open(SimulatedFolder disk, Background background, long memtableBytes, boolean mayBeTorn) {
         MemoryAccount memory =
                 MemoryAccounts.ofHeap(16 << 10 << random.nextInt(14)).of(MemoryUse.STORE);
         return SortedStorage.open(disk, new StoreOptions(cipher, background, memtableBytes, memory, warning -> {
-            if (!warning.contains("injected") && !warning.contains("restored from its copy")) {
+            boolean isOfTornSector = mayBeTorn && warning.contains("is torn or damaged");
+            if (!isOfTornSector && !isOfInjectedFault(warning) && !warning.contains("restored from its copy")) {
                 violation = new AssertionError(warning);
             }
         }));
+    }
+
+    private static boolean isOfInjectedFault(String message) {
+        return message.contains("injected") || message.contains("space") || message.contains("full");
     }
 
     private void runProcess() {
         operations = 0;
         folder.setHook(this::beforeOperation);
         ManualBackground background = new ManualBackground();
-        Storage storage = open(folder, background, 2_000 << random.nextInt(4));
+        Storage storage = open(folder, background, 2_000 << random.nextInt(4), false);
         model = match(storage);
         acknowledge();
         injectsErrors = random.nextInt(3) == 0;
+        folder.setReadHook(file -> {
+            if (injectsErrors && isActing && random.nextInt(15) == 0) {
+                throw new IOException("injected");
+            }
+            return true;
+        });
+        if (random.nextInt(4) == 0) {
+            folder.setCapacity(folder.usedBytes() + random.nextInt(100 << 10));
+        }
         int diligence = random.nextInt(5);
         for (int round = random.nextInt(12); round > 0 && violation == null; round--) {
             try (Snapshot held = storage.snapshot();
                     Snapshot expected = model.snapshot()) {
+                isActing = true;
                 for (int i = 0; i < 6; i++) {
                     for (int steps = random.nextInt(2 * diligence + 1); steps > 0; steps--) {
                         background.runOne(random);
                     }
                     act(storage);
                 }
+                isActing = false;
                 workload.compare(held, expected, () -> background.runOne(random));
             }
             try (Snapshot newest = storage.snapshot();
@@ -123,6 +142,7 @@ final class CrashRun {
             }
         }
         injectsErrors = false;
+        folder.setCapacity(Long.MAX_VALUE);
         write(storage); // it has healed
         storage.close();
         acknowledge();
@@ -147,7 +167,7 @@ final class CrashRun {
                 acknowledge();
             }
         } catch (IbidException failure) {
-            if (!String.valueOf(failure.getMessage()).contains("injected")) {
+            if (failure.code() != ErrorCode.STORE_BACKEND || !isOfInjectedFault(String.valueOf(failure.getMessage()))) {
                 throw failure;
             }
         }
@@ -197,7 +217,7 @@ final class CrashRun {
         try {
             if (violation == null) {
                 cuts++;
-                match(open(folder.afterPowerCut(random), new ManualBackground(), 1 << 20));
+                match(open(folder.afterTearingPowerCut(random), new ManualBackground(), 1 << 20, true));
             }
         } catch (RuntimeException | AssertionError failure) {
             violation = new AssertionError("power cut " + cuts + " " + when + ": " + failure.getMessage(), failure);

@@ -6,7 +6,7 @@ import java.io.IOException;
 /**
  * A file of a {@link Folder}. Thread-safe; an interrupt neither fails a call nor closes the file. Closing twice does no harm.
  *
- * <p>A power cut may keep any of the sectors of 512 bytes that were written since the last {@link #force}, each whole or not at all.
+ * <p>A power cut may keep any of the sectors of 512 bytes that were written since the last {@link #force}, and may tear one of them.
  */
 public interface OpenFile extends Closeable {
 
