@@ -1,70 +1,127 @@
+// A synced device with undelivered orders and photos, whose files are damaged while it is off.
 import assert from 'node:assert/strict';
-import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { launch } from '../support/harness.mjs';
-import { notesOnServer, openNotes } from '../support/notes.mjs';
+import { readFolder, writeFolder } from '../support/fixtures.mjs';
+import { browsers, launch, until } from '../support/harness.mjs';
+import { addPhoto, notesOnServer, openNotes, photoHashInTab, photoHashOnServer } from '../support/notes.mjs';
 import { startServer } from '../support/server.mjs';
-import { close, hasNote, open, writeNote } from '../support/storage.mjs';
+import { close } from '../support/storage.mjs';
 
-const [PAGES, A, B, FORMAT] = ['ibid_pages', 'ibid_catalog-a', 'ibid_catalog-b', 'ibid_format'];
+const [PAGES, A, B, FORMAT, PLACE] = ['ibid_pages', 'ibid_catalog-a', 'ibid_catalog-b', 'ibid_format', 'ibid_place'];
+const PAGE_BYTES = 16 << 10;
+const [SYNCED, ORDERS] = [20, 200];
 
-function readFolder(path) {
-  const names = readdirSync(path).filter((name) => statSync(join(path, name)).isFile());
-  return Object.fromEntries(names.map((name) => [name, readFileSync(join(path, name))]));
+/** The offset of a byte that is not zero, at this share of all such bytes. */
+function usedByte(bytes, share) {
+  const used = [...bytes.keys()].filter((at) => bytes[at]);
+  return used[Math.floor(share * used.length)] ?? 0;
 }
 
-/** Yields a title, and the files that differ. Null is a missing file. */
-function* damages(files, older) {
-  for (const names of [[FORMAT], [PAGES], [A], [A, B], [PAGES, B], [PAGES, A, B]]) {
-    const each = (change) => Object.fromEntries(names.map((name) => [name, change(files[name], name)]));
-    yield [`${names} missing`, each(() => null)];
-    yield [`${names} truncated`, each((bytes) => bytes.subarray(0, 10))];
-    yield [`${names} zeroed`, each((bytes) => Buffer.alloc(bytes.length))];
-    // Older pages have the older store, which is a restore.
-    if (!names.includes(PAGES)) yield [`${names} of an older backup`, each((_, name) => older[name])];
+function flip(bytes, share) {
+  const at = usedByte(bytes, share);
+  return bytes.length ? Buffer.from(bytes).fill(bytes[at] ^ 4, at, at + 1) : Buffer.of(4);
+}
+
+function zeroPage(bytes, share) {
+  const start = usedByte(bytes, share) & -PAGE_BYTES;
+  return Buffer.from(bytes).fill(0, start, start + PAGE_BYTES);
+}
+
+/** Yields a title, the files, what becomes of each (null if it is removed), and how many orders that may cost. */
+function* damages() {
+  for (const names of [[FORMAT], [PLACE], [A], [B], [PAGES], [A, B], [PAGES, A, B]]) {
+    const isFatal = names.includes(PAGES) || names.length > 1;
+    const cost = isFatal ? ORDERS : 0;
+    if (!names.includes(PAGES)) yield [`${names} flipped`, names, (bytes) => flip(bytes, 0.9), cost];
+    yield [`${names} truncated`, names, (bytes) => bytes.subarray(0, usedByte(bytes, 0.6)), cost];
+    yield [`${names} removed`, names, () => null, cost];
+    // An older version of all files is a restore, which has a test of its own.
+    if (names.length < 3) yield [`${names} of an older version`, names, (_, older) => older, cost];
   }
-  for (const text of ['secret photo', 'secret text', 'note 0.', 'note 20.', 'note 39.']) {
-    const at = files[PAGES].indexOf(text);
-    const page = at - (at % 16_384);
-    yield [`a byte of "${text}"`, { [PAGES]: Buffer.from(files[PAGES]).fill(1, at, at + 1) }];
-    yield [`the page of "${text}"`, { [PAGES]: Buffer.from(files[PAGES]).fill(0, page, page + 16_384) }];
+  for (const share of [0, 0.01, 0.2, 0.4, 0.6, 0.8, 0.99]) {
+    yield [`a bit flipped at ${share} of the pages`, [PAGES], (bytes) => flip(bytes, share), 0];
+    yield [`a page zeroed at ${share} of the pages`, [PAGES], (bytes) => zeroPage(bytes, share), 80];
   }
 }
 
-async function addNotes(_, first) {
-  for (let i = first; i < first + 20; i++) {
-    await rows('INSERT INTO notes DOCUMENTS (:note)', { note: { text: `note ${i}`.padEnd(2_000, '.') } });
-  }
+async function addOrders(_, [user, prefix, count]) {
+  for (let i = 0; i < count; i++) await add(user, `${prefix} ${i}`, { text: `${i}`.padEnd(400, '.') });
 }
 
-test('a damaged folder gives all of its data, or an error', async (t) => {
-  const runtime = await launch(t, 'node');
+/** Returns the hashes of the photos, and the files from before the offline work. */
+async function prepareDevice(runtime, tab, link, options) {
+  const user = options.token;
+  link.up();
+  await openNotes(tab, options);
+  await tab.run(addOrders, [user, 'synced', SYNCED]);
+  const photos = { 'synced photo': await addPhoto(tab, user, 300, 'synced photo') };
+  await tab.run(() => delivered().then(() => ditto.close()));
+  link.down();
+  const older = await readFolder(runtime, tab, options.directory);
+  await openNotes(tab, options);
+  await tab.run(addOrders, [user, 'order', ORDERS]);
+  photos['new photo'] = await addPhoto(tab, user, 300, 'new photo');
+  await tab.run(close);
+  return { photos, older };
+}
+
+async function sweep(t, server, runtime, cases) {
+  const link = await server.link(t);
   const tab = await runtime.tab();
-  const session = async (...steps) => {
-    for (const [step, argument] of [[open], ...steps, [close]]) await tab.run(step, argument);
-    return readFolder(join(runtime.directory, 'data'));
-  };
-  const older = await session([writeNote], [addNotes, 0]);
-  const files = await session([addNotes, 20]);
-
-  async function isWhole(directory) {
-    await tab.run(open, { directory });
-    return (await tab.run(() => rows('SELECT * FROM notes'))).length === 41 && tab.run(hasNote);
-  }
-
-  for (const [i, [title, changed]] of [...damages(files, older)].entries()) {
-    await t.test(title, async () => {
-      const directory = join(runtime.directory, String(i));
-      mkdirSync(directory);
-      for (const [name, bytes] of Object.entries({ ...files, ...changed })) {
-        if (bytes) writeFileSync(join(directory, name), bytes);
+  for (const [i, [title, prefixes, change, cost]] of cases.entries()) {
+    const key = i % 2;
+    await t.test(`${title}, ${key ? 'with' : 'without'} a key`, async () => {
+      const user = `${runtime.name}-${i}`;
+      const options = { url: link.url, directory: user, token: user, key };
+      const { photos, older } = await prepareDevice(runtime, tab, link, options);
+      for (const [name, bytes] of Object.entries(await readFolder(runtime, tab, user))) {
+        if (prefixes.some((prefix) => name.startsWith(prefix))) {
+          const changed = change(bytes, older[name]);
+          if (changed || runtime.name !== 'node')
+            await writeFolder(runtime, tab, user, { [name]: changed ?? Buffer.of() });
+          else rmSync(join(runtime.directory, user, name));
+        }
       }
-      const outcome = await isWhole(directory).catch(({ code, message }) => `${code}: ${message}`);
+
+      await openNotes(tab, options);
+      await tab.run((_, user) => add(user, 'later'), user);
+      link.up();
+      const onServer = await until(async () => {
+        const waits = await tab.run(() => rows('SELECT reason FROM system:undelivered'));
+        const notes = await notesOnServer(server, user);
+        const local = await tab.run(() => rows('SELECT * FROM notes ORDER BY _id.name'));
+        const essence = (all) => JSON.stringify(all.map(({ _id, text, photo }) => [_id.name, text, photo?.id]));
+        const isDone = waits.every(({ reason }) => /^attachment(Damaged|Missing)$/.test(reason));
+        return isDone && essence(notes) === essence(local) && notes.map(({ _id }) => _id.name);
+      });
+
+      const count = (prefix) => onServer.filter((name) => name.match(`^${prefix} \\d`)).length;
+      assert.equal(count('synced'), SYNCED);
+      assert.ok(onServer.includes('later'));
+      assert.deepEqual(await photoHashInTab(tab, 'synced photo'), photos['synced photo']);
+      const lost = ORDERS - count('order');
+      assert.ok(lost <= cost, `${lost} orders are lost`);
+      const hash = await photoHashOnServer(server, user, 'new photo').catch(() => undefined);
+      if (hash) assert.deepEqual(hash, photos['new photo']);
+      const losses = await tab.run(() => rows('SELECT * FROM system:losses'));
+      t.diagnostic(`${title}: lost ${lost} orders and ${hash ? 0 : 1} photo, listed ${losses.length} losses`);
+      if (lost > 0 || !hash) {
+        assert.notDeepEqual(losses, []);
+        assert.match(JSON.stringify(await tab.run(() => rows('SELECT * FROM system:sync_diagnosis'))), /data_lost/);
+      }
+      if (!prefixes.includes(PAGES) && cost === 0) assert.deepEqual([losses, hash], [[], photos['new photo']]);
       await tab.run(close);
-      assert.match(String(outcome), /^true$|^store\/corrupt/);
     });
   }
+}
+
+test('a damaged device opens, ends equal to its server, and lists what it has lost', async (t) => {
+  const server = await startServer(t);
+  await t.test('in node', async (t) => sweep(t, server, await launch(t, 'node'), [...damages()]));
+  const some = [...damages()].filter(([title]) => /^ibid_pages (trunc|of an)|at 0(.6)? of/.test(title));
+  for (const name of browsers) await t.test(`in ${name}`, async (t) => sweep(t, server, await launch(t, name), some));
 });
 
 test('a damaged undelivered attachment is reported, blocks nothing else, and can be added again', async (t) => {

@@ -4,12 +4,11 @@ import io.ibid.core.attachment.Erasure;
 import io.ibid.core.database.Database;
 import io.ibid.core.env.Blobs;
 import io.ibid.core.env.Logs;
-import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryAccounts;
 import io.ibid.core.memory.MemoryBudget;
+import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.storage.Storage;
-import io.ibid.core.storage.file.Damage;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
 import io.ibid.core.store.Store;
@@ -19,6 +18,7 @@ import io.ibid.peer.encryption.DataCipher;
 import io.ibid.peer.runtime.folder.SealedBlobs;
 import io.ibid.peer.transport.login.LoginStore;
 import io.ibid.web.engine.Calls;
+import io.ibid.web.engine.Loop;
 import java.io.IOException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -28,11 +28,7 @@ import org.slf4j.Logger;
 public final class DatabaseFolder implements AutoCloseable {
     private static final Logger LOG = Logs.of(DatabaseFolder.class);
 
-    /** Ends each error about damage that no salvage can repair. */
-    static final String REMEDY = "; restore the folder from a copy" + Failures.OR_DELETE;
-
     static final String LOGINS = "logins";
-    private static final String STORE = "store/";
 
     private static final long MEMTABLE_BYTES = 4 << 20;
 
@@ -43,6 +39,7 @@ public final class DatabaseFolder implements AutoCloseable {
     private final DataCipher cipher;
     private final StoreIdentity identity;
     private final MemoryAccounts memory;
+    private final VolumeStore store;
     private final Storage durable;
     private final Storage scratch;
     private final VolumeBlobs blobFiles;
@@ -50,40 +47,37 @@ public final class DatabaseFolder implements AutoCloseable {
     private boolean isClosed;
 
     /**
-     * Opens the database, or creates it.
+     * Opens the database, or creates it. A damaged one is salvaged.
      *
-     * @throws IbidException {@code encryption/…}, {@code store/format}, {@code store/corrupt} or {@code store/backend}
+     * @throws IbidException {@code encryption/…}, {@code store/format} or {@code store/backend}
      */
     public DatabaseFolder(
             HostFiles files,
             HostCrypto crypto,
             String databaseId,
             byte @Nullable [] encryptionKey,
-            Timers timers,
+            Loop loop,
             MemoryBudget budget) {
         this.files = files;
         try {
-            space = new VolumeSpace(files, timers);
+            space = new VolumeSpace(files, loop);
             volume = space.volume;
             keys = new FolderKeys(volume, crypto, databaseId, encryptionKey);
         } catch (IOException e) {
             throw Failures.atOpening(files.path(), e);
         }
-        if (!volume.damage().isEmpty()) {
-            throw Damage.atOpening(
-                    new VolumeFolder(volume, STORE), volume.damage().getFirst());
-        }
         cipher = keys.cipher;
         identity = new StoreIdentity(databaseId, keys.deviceKey.compressedPoint(), files.residence());
         Supplier<StoreOptions> options = () ->
-                new StoreOptions(cipher.forStore(), timers::after, MEMTABLE_BYTES, budget.newStoreAccount(), LOG::warn);
+                new StoreOptions(cipher.forStore(), loop::after, MEMTABLE_BYTES, budget.newStoreAccount(), LOG::warn);
         scratch = new VolumeScratch(space, folder -> SortedStorage.scratch(folder, options.get()));
-        SortedStorage sorted = SortedStorage.open(new VolumeFolder(volume, STORE), options.get());
+        blobFiles = new VolumeBlobs(space, loop);
+        store = new VolumeStore(
+                volume, cipher.forStore(), options, new StoreSalvage.Surroundings(identity, blobs(), loop, loop));
         memory = budget.openAccounts();
-        durable = Store.cached(sorted, memory);
-        blobFiles = new VolumeBlobs(space, timers);
-        trimmer = new JournalTrimmer(sorted, timers);
-        space.start(sorted);
+        durable = Store.cached(store.salvaging, memory);
+        trimmer = new JournalTrimmer(store, loop);
+        space.start(store);
         if (files.kind().equals("memory")) {
             LOG.warn(
                     "This page has no access to OPFS, so the database {} is in memory. What has not synced is lost with the tab",
@@ -91,9 +85,10 @@ public final class DatabaseFolder implements AutoCloseable {
         }
     }
 
-    /** Lets the database reject writes that would take the space that removals need. A full disk also ends the grace of evicted attachments. */
+    /** Lets the database salvage its store, and reject writes that would take the space that removals need. A full disk ends the grace of attachments. */
     public void watch(Database database) {
         keys.repair();
+        database.salvageWith(store.salvaging);
         database.writer().reserve().watch(space);
         space.onFull(() -> database.attachments().unreferenced().eraseAll(outcome -> {
             if (outcome instanceof Erasure.Failed failed) {
@@ -154,7 +149,7 @@ public final class DatabaseFolder implements AutoCloseable {
     }
 
     public long storeBytes() {
-        return new VolumeFolder(volume, STORE).sizeBytes();
+        return store.folder().sizeBytes();
     }
 
     public long attachmentBytes() {

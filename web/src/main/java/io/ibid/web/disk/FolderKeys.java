@@ -104,7 +104,9 @@ final class FolderKeys {
                 case ENCRYPTION_METADATA_CORRUPT ->
                     new IbidException(
                             e.code(),
-                            subject + " cannot be decrypted, because its data key is damaged" + DatabaseFolder.REMEDY,
+                            subject
+                                    + " cannot be decrypted, because its data key is damaged; restore the folder from a copy"
+                                    + Failures.OR_DELETE,
                             e);
                 default -> e;
             };

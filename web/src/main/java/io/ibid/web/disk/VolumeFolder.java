@@ -46,7 +46,7 @@ record VolumeFolder(Volume volume, String prefix) implements Folder {
 
     @Override
     public String remedy() {
-        return DatabaseFolder.REMEDY;
+        return "; the database salvages itself, and system:losses then lists what is lost";
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.ibid.web.disk;
 import io.ibid.core.database.DiskReserve;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
-import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.threshold.DiskThreshold;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -32,14 +31,14 @@ final class VolumeSpace implements DiskReserve.Disk {
     private Runnable deleteAttachments = () -> {};
 
     /** Null before {@link #start} and after {@link #stop}. */
-    private @Nullable SortedStorage store;
+    private @Nullable VolumeStore store;
 
     VolumeSpace(HostFiles files, Timers timers) throws IOException {
         this.timers = timers;
         this.volume = new Volume(files, this::scheduleVacuum);
     }
 
-    void start(SortedStorage store) {
+    void start(VolumeStore store) {
         this.store = store;
         scheduleVacuum();
     }
@@ -72,7 +71,8 @@ final class VolumeSpace implements DiskReserve.Disk {
 
     private long reserveBytes() {
         if (store != null) {
-            reserveBytes = Math.min(RESERVE_BYTES_MIN + 2 * store.sizeBytes(), RESERVE_BYTES_MAX);
+            store.ifOpen(
+                    sorted -> reserveBytes = Math.min(RESERVE_BYTES_MIN + 2 * sorted.sizeBytes(), RESERVE_BYTES_MAX));
         }
         return reserveBytes;
     }
@@ -93,13 +93,13 @@ final class VolumeSpace implements DiskReserve.Disk {
 
     /** Lets the first write after an eviction succeed. Returns false if nothing was committed since the last call. */
     private boolean reclaim() {
-        if (store == null || store.syncs() == syncsAtReclaim) {
+        if (store == null || store.salvaging.syncs() == syncsAtReclaim) {
             deleteAttachmentsLater();
             return false;
         }
         deleteAttachments.run();
         store.reclaimSpace();
-        syncsAtReclaim = store.syncs();
+        syncsAtReclaim = store.salvaging.syncs();
         return true;
     }
 

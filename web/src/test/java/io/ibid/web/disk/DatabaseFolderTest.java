@@ -13,12 +13,12 @@ import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.store.Store;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.web.engine.TestLoop;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -38,7 +38,11 @@ class DatabaseFolderTest {
 
     private static DatabaseFolder open(ModelFiles files, byte @Nullable [] key, TestLoop host) {
         // A small budget makes small memtables, and so flushes and merges.
-        return new DatabaseFolder(files, new JvmCrypto(), "shop", key, host.loop(), new MemoryBudget(4 << 20));
+        DatabaseFolder folder =
+                new DatabaseFolder(files, new JvmCrypto(), "shop", key, host.loop(), new MemoryBudget(4 << 20));
+        Store.open(folder.durable(), folder.identity(), host.loop(), host.loop())
+                .close(); // the next opening checks its format
+        return folder;
     }
 
     private DatabaseFolder afterPowerCut(byte @Nullable [] key) {
@@ -251,7 +255,7 @@ class DatabaseFolderTest {
     }
 
     @Test
-    void eitherCopyOfTheCatalogSufficesAndOtherDamageIsReported() {
+    void eitherCopyOfTheCatalogSuffices() {
         try (DatabaseFolder folder = open(files, null, host)) {
             put(folder.durable(), "k", "value");
         }
@@ -265,31 +269,6 @@ class DatabaseFolderTest {
                 assertThat(get(open(damaged, null, host).durable(), "k")).isEqualTo("value");
             }
         }
-        for (int length : new int[] {0, 60, 20_000}) {
-            assertTruncationIsReported(length, HostFiles.PAGES);
-            assertTruncationIsReported(length, HostFiles.CATALOG_A, HostFiles.CATALOG_B);
-        }
-    }
-
-    @Test
-    void theSameDamageInBothCopiesDoesNotPassForAnOlderState() {
-        try (DatabaseFolder folder = open(files, null, host)) {
-            put(folder.durable(), "k", "value");
-        }
-        for (int offset = 0; offset < 200; offset += 7) {
-            ModelFiles damaged = files.afterPowerCut(random);
-            damaged.file(HostFiles.CATALOG_A).cached[offset] ^= 1;
-            damaged.file(HostFiles.CATALOG_B).cached[offset] ^= 1;
-            assertFails(ErrorCode.STORE_CORRUPT, "both damaged", () -> open(damaged, null, host));
-        }
-    }
-
-    private void assertTruncationIsReported(int length, String... names) {
-        ModelFiles damaged = files.afterPowerCut(random);
-        for (String name : names) {
-            damaged.file(name).set(Arrays.copyOf(damaged.file(name).cached, length));
-        }
-        assertFails(ErrorCode.STORE_CORRUPT, names[0], () -> open(damaged, null, host));
     }
 
     @Test

@@ -26,6 +26,9 @@ public final class ModelFiles implements HostFiles {
 
     int flushes;
 
+    /** Counts down, and fails the read at 0. */
+    int readsUntilFailure = -1;
+
     @Override
     public ModelFile file(String name) {
         return files.computeIfAbsent(name, unused -> new ModelFile());
@@ -111,7 +114,10 @@ public final class ModelFiles implements HostFiles {
         }
 
         @Override
-        public void read(long position, byte[] into, int offset, int length) {
+        public void read(long position, byte[] into, int offset, int length) throws IOException {
+            if (readsUntilFailure-- == 0) {
+                throw new IOException("EIO");
+            }
             System.arraycopy(cached, (int) position, into, offset, length);
         }
 

@@ -45,6 +45,10 @@ public final class KeptFiles {
                 for (long at = 0; at < length; at += piece.length) {
                     copy.write(at, piece, original.read(at, piece, piece.length));
                 }
+            } catch (IOException noSpace) {
+                // A browser reveals its quota only now. The salvage needs the space more, and meets any other fault
+                // itself.
+                to.delete(copyName);
             }
         }
     }

@@ -65,14 +65,20 @@ public final class SortedSalvage {
      *     block opens, as under a wrong key. The files then hold what they held before
      */
     public static void repair(Folder folder, StoreOptions options, DamageReport report, Supplier<Batch> mark) {
+        repair(folder, options, report, mark, false);
+    }
+
+    /** @param isKeyConfirmed whether the caller knows that the key is right. A store of which no block opens then becomes empty */
+    public static void repair(
+            Folder folder, StoreOptions options, DamageReport report, Supplier<Batch> mark, boolean isKeyConfirmed) {
         try (TableFiles tables = new TableFiles(folder, options, true)) {
-            new SortedSalvage(tables, options, report).run(mark);
+            new SortedSalvage(tables, options, report).run(mark, isKeyConfirmed);
         } catch (IOException cause) {
             throw Failures.of(folder, "salvage", cause);
         }
     }
 
-    private void run(Supplier<Batch> mark) throws IOException {
+    private void run(Supplier<Batch> mark, boolean isKeyConfirmed) throws IOException {
         ManifestFiles manifests = new ManifestFiles(folder, options.cipher());
         ManifestFiles.Copy newest = Collections.max(
                 List.of(manifests.read(0), manifests.read(1)), Comparator.comparingLong(ManifestFiles.Copy::sequence));
@@ -84,7 +90,7 @@ public final class SortedSalvage {
             salvageTables(newest, present);
             behind = salvageJournal(newest);
             boolean hasData = !present.isEmpty() || !Journal.files(folder).isEmpty();
-            if (hasData && !newest.isReadable() && runs.isEmpty() && journalled.weight() == 0) {
+            if (!isKeyConfirmed && hasData && !newest.isReadable() && runs.isEmpty() && journalled.weight() == 0) {
                 throw new IbidException(
                         ErrorCode.STORE_CORRUPT,
                         "cannot salvage the store " + folder

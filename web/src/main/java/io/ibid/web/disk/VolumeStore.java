@@ -1,0 +1,91 @@
+package io.ibid.web.disk;
+
+import io.ibid.core.env.Logs;
+import io.ibid.core.salvage.SalvagingStorage;
+import io.ibid.core.salvage.StoreFiles;
+import io.ibid.core.salvage.StoreSalvage;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.KeptFiles;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.storage.sorted.SortedSalvage;
+import io.ibid.core.storage.sorted.SortedStorage;
+import io.ibid.core.storage.sorted.StoreOptions;
+import java.io.IOException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+
+/** The sorted files of a volume. They are salvaged if they are damaged, and also if the volume is, because they may then only look whole. */
+final class VolumeStore implements StoreFiles {
+    private static final Logger LOG = Logs.of(VolumeStore.class);
+
+    final SalvagingStorage salvaging;
+    private final VolumeFolder folder;
+    private final StoreCipher cipher;
+    private final Supplier<StoreOptions> options;
+
+    /** Each salvage replaces it. */
+    private @Nullable SortedStorage sorted;
+
+    VolumeStore(
+            Volume volume, StoreCipher cipher, Supplier<StoreOptions> options, StoreSalvage.Surroundings surroundings) {
+        this.cipher = cipher;
+        this.options = options;
+        folder = new VolumeFolder(volume, "store/");
+        try {
+            keepOrphans(volume);
+            salvaging = SalvagingStorage.open(this, surroundings, volume.damage());
+            volume.clearDamage();
+            volume.commit();
+        } catch (IOException e) {
+            throw Failures.atOpening(volume.path, e);
+        }
+    }
+
+    @Override
+    public VolumeFolder folder() {
+        return folder;
+    }
+
+    @Override
+    public StoreCipher cipher() {
+        return cipher;
+    }
+
+    @Override
+    public Storage open() {
+        sorted = SortedStorage.open(folder, options.get());
+        return sorted;
+    }
+
+    /** The data key lies in the same volume, so files that it does not open are damaged. */
+    @Override
+    public void repair(StoreSalvage salvage) {
+        SortedSalvage.repair(folder, options.get(), salvage.damage(), salvage::mark, true);
+    }
+
+    private void keepOrphans(Volume volume) throws IOException {
+        if (volume.length(Volume.ORPHANS) >= 0) {
+            KeptFiles.keep(new VolumeFolder(volume, ""), Volume.ORPHANS, folder);
+            volume.delete(Volume.ORPHANS);
+        }
+    }
+
+    /** Does nothing during a salvage, or after one that has left the store unusable. */
+    void ifOpen(Consumer<SortedStorage> action) {
+        if (sorted != null && salvaging.isOpen()) {
+            action.accept(sorted);
+        }
+    }
+
+    /** On a full disk, the copies of damaged files give way too. */
+    void reclaimSpace() {
+        try {
+            KeptFiles.delete(folder);
+        } catch (IOException e) {
+            LOG.warn("Deleting the damaged files that {} has kept failed: {}", folder, e.getMessage());
+        }
+        ifOpen(SortedStorage::reclaimSpace);
+    }
+}
