@@ -343,6 +343,33 @@ class DittoAttachmentTest {
                 .hasBinaryContent(spoilt);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("slow")
+    void the_first_fetch_replaces_a_file_that_is_gone_or_damaged(boolean isGone) throws Exception {
+        Ditto[] peers = pair();
+        peers[1].sync.start();
+        byte[] bytes = bytes(400_000);
+        try (DittoAttachment intact = peers[0].store.newAttachment(new ByteArrayInputStream(bytes));
+                DittoAttachment photo = peers[1].store.newAttachment(new ByteArrayInputStream(bytes))) {
+            peers[0].store.execute("INSERT INTO photos DOCUMENTS (:p)", Map.of("p", Map.of("image", intact)));
+            Path file = directory.resolve("second/ditto_attachments").resolve(photo.getId());
+            if (isGone) {
+                Files.delete(file);
+                Files.delete(file.getParent());
+            } else {
+                byte[] damaged = bytes.clone();
+                damaged[1_000] ^= 1;
+                Files.write(file, damaged);
+            }
+            peers[1].getStore().fetchAttachment(photo.getToken()).toCompletableFuture().get(Wait.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            assertThat(photo.getData()).isEqualTo(bytes);
+            try (DittoQueryResult losses = peers[1].store.execute("SELECT attachment_id FROM system:losses")) {
+                assertThat(losses.getItems()).singleElement().matches(row -> row.getJsonString().contains(photo.getId()));
+            }
+        }
+    }
+
     @Test
     @Tag("slow")
     void a_damaged_file_fails_every_read_and_the_next_fetch_replaces_it() throws Exception {

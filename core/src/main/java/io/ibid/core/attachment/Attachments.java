@@ -37,6 +37,7 @@ public final class Attachments implements SideChannel {
     private final Writer writer;
     private final Pins pins = new Pins();
     private final Fetches fetches;
+    private final FileChecks fileChecks;
     private final Collector collector;
     private final MissingContents missing;
     private final boolean isServer;
@@ -63,6 +64,7 @@ public final class Attachments implements SideChannel {
         this.isServer = destinations.isServer();
         this.inventory = new Inventory(env, table, published);
         this.fetches = new Fetches(inventory, published, writer, pins, checksPermissions, destinations);
+        this.fileChecks = new FileChecks(env);
         this.collector = fetches.collector;
         this.missing = new MissingContents(inventory, published, fetches::isRunning);
         env.blobs().retain(name -> is(name, true), name -> is(name, false));
@@ -354,7 +356,7 @@ public final class Attachments implements SideChannel {
     }
 
     /**
-     * Wants a content to be here. The listener is told at once when it is, else when it has come, from whichever remote peer has it, however
+     * Wants a content to be here. The listener is told soon when it is, else when it has come, from whichever remote peer has it, however
      * long that takes.
      *
      * @param length what the token says
@@ -366,6 +368,8 @@ public final class Attachments implements SideChannel {
         Content content = find(id);
         if (content == null) {
             fetches.fetch(id, length, listener);
+        } else if (!isServer && fileChecks.isDue(content)) {
+            fileChecks.check(content, listener, () -> unpin(id), () -> fetch(id, length, listener));
         } else if (content.length() == length) {
             listener.completed(content);
         } else {
@@ -376,6 +380,7 @@ public final class Attachments implements SideChannel {
 
     /** The listener is told nothing more. */
     public void cancel(AttachmentId id, FetchListener listener) {
+        fileChecks.cancel(id, listener);
         fetches.cancel(id, listener);
     }
 
@@ -396,6 +401,7 @@ public final class Attachments implements SideChannel {
 
     /** The database closes: what is in flight fails with this. */
     public void close(IbidException cause) {
+        fileChecks.close(cause);
         fetches.close(cause);
     }
 }

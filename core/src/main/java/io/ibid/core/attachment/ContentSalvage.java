@@ -87,7 +87,13 @@ public final class ContentSalvage {
         String problem = head != null && head.isWhole() ? check.problem(id, head) : null;
         if (problem != null && !adopt(id)) {
             BlobTable.forget(tables.snapshot(), id, tables.batch());
-            tables.lose(new Loss(Loss.DAMAGED, "dropped the attachment " + id + ": " + problem).withContent(id));
+            String detail = "dropped the attachment " + id + ": " + problem;
+            List<UndeliveredContents.Entry> waiting = new ArrayList<>();
+            tables.forEach(Keys.attachment(Keys.UNDELIVERED_BY_CONTENT, id), (entryKey, entry) -> waiting.add(entry(entry)));
+            waiting.forEach(entry -> giveUp(entry, detail));
+            if (waiting.isEmpty()) {
+                tables.lose(new Loss(Loss.DAMAGED, detail).withContent(id).withUndelivered(false));
+            }
         }
     }
 
@@ -148,11 +154,15 @@ public final class ContentSalvage {
         }
     }
 
-    /** Its commit would otherwise never count as synced. */
     private void giveUpIfGone(UndeliveredContents.Entry entry) {
         if (!BlobTable.isWhole(tables.snapshot(), entry.id())) {
-            entry.removals().forEach(removal -> removal.writeTo(tables.batch(), commit));
-            tables.lose(entry.loss("lost the undelivered attachment " + entry.id()));
+            giveUp(entry, "lost the undelivered attachment " + entry.id());
         }
+    }
+
+    /** Its commit would otherwise never count as synced. */
+    private void giveUp(UndeliveredContents.Entry entry, String detail) {
+        entry.removals().forEach(removal -> removal.writeTo(tables.batch(), commit));
+        tables.lose(entry.loss(detail));
     }
 }

@@ -1,5 +1,7 @@
 package io.ibid.core.attachment;
 
+import io.ibid.core.store.image.Loss;
+import io.ibid.core.error.IbidException;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_SCAN_ROWS;
 
 import io.ibid.core.env.Logs;
@@ -56,6 +58,23 @@ final class Custody {
         this.writer = writer;
         this.destinations = destinations;
         this.discard = discard;
+    }
+
+    /** Lists a content whose file is damaged or gone in {@code system:losses}, with the documents that have yet to deliver it. */
+    void listLoss(AttachmentId id, IbidException damage) {
+        String detail = String.valueOf(damage.getMessage());
+        writer.submit(
+                head -> {
+                    List<Loss> losses = new ArrayList<>();
+                    new UndeliveredContents(head.newest().image()).first(id, entry -> !losses.add(entry.loss(detail)));
+                    return head.addLosses(
+                            losses.isEmpty() ? List.of(new Loss(Loss.DAMAGED, detail).withContent(id).withUndelivered(false)) : losses);
+                },
+                decided -> {
+                    if (decided instanceof Decided.Failed(Throwable cause)) {
+                        log.warn("Listing the loss of the attachment {} failed: {}", id, cause.getMessage());
+                    }
+                });
     }
 
     /** Audits the contents once for each occasion, and then calls back. */

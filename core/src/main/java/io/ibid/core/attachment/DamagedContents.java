@@ -1,5 +1,6 @@
 package io.ibid.core.attachment;
 
+import java.util.function.BiConsumer;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_LISTED_ROWS;
 
 import io.ibid.core.env.Logs;
@@ -28,14 +29,14 @@ final class DamagedContents {
     /** Counts replacements and deletions. A read that overlaps one may have seen the former file, so its report is ignored. */
     private final AtomicLong generation = new AtomicLong();
 
-    private Consumer<AttachmentId> listener = id -> {};
+    private BiConsumer<AttachmentId, IbidException> listener = (id, damage) -> {};
 
     DamagedContents(Timers timers, BlobTable table) {
         this.timers = timers;
         this.table = table;
     }
 
-    void listen(Consumer<AttachmentId> onDamaged) {
+    void listen(BiConsumer<AttachmentId, IbidException> onDamaged) {
         listener = onDamaged;
     }
 
@@ -58,7 +59,7 @@ final class DamagedContents {
         BlobTable.Head head = table.head(id);
         if (head != null && head.isWhole() && !ATTACHMENT_LISTED_ROWS.isReachedBy(ids.size()) && ids.add(id)) {
             LOG.error("{}. It counts as missing until it is fetched or added again", damage.getMessage());
-            listener.accept(id);
+            listener.accept(id, damage);
         }
     }
 

@@ -74,7 +74,12 @@ final class Fetches {
         this.pins = pins;
         this.collector = new Collector(inventory, published, writer, pins, this, destinations.isServer());
         this.handover = new Handover(this, published, writer, destinations, pins);
-        inventory.damaged.listen(this::onDamaged);
+        inventory.damaged.listen((id, damage) -> {
+            if (!destinations.isServer()) {
+                handover.custody.listLoss(id, damage);
+            }
+            onDamaged(id);
+        });
     }
 
     private void onDamaged(AttachmentId id) {

@@ -26,7 +26,7 @@ final class Handover {
     final IncomingOffers incoming;
 
     private final Fetches fetches;
-    private final Custody custody;
+    final Custody custody;
 
     /** The servers of earlier releases that this process has met. Any thread. */
     private final Set<StoreId> serversWithoutReceipts = new ConcurrentSkipListSet<>();

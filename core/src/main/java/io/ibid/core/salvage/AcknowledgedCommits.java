@@ -21,6 +21,9 @@ final class AcknowledgedCommits implements Rebuild.Delivery {
     private final List<Receipt> receipts = new ArrayList<>();
     private final Set<String> withheld;
 
+    /** Whether the store has synced, and may have lost its newest acknowledgements. */
+    private boolean areIncomplete;
+
     AcknowledgedCommits(DamagedTables tables) {
         tables.forEach(Keys.acknowledgements(), (key, value) -> {
             Acknowledgement row = Acknowledgement.read(Keys.reader(key).skip(1).bytes(StoreIdentity.KEY_LENGTH), value);
@@ -28,12 +31,16 @@ final class AcknowledgedCommits implements Rebuild.Delivery {
                     row.isServer(), row.commit(), SetAside.decode(row).outgoing()));
         });
         withheld = Deliveries.withheldFromServers(tables.snapshot());
+        if (tables.mayHaveLost(Keys.ACKNOWLEDGEMENTS)) {
+            areIncomplete = !receipts.isEmpty() || tables.mayHaveLost(Keys.TOKENS);
+            tables.forEach(new byte[] {Keys.TOKENS}, (key, value) -> areIncomplete = true);
+        }
     }
 
     /** What a device wanted is not stored, so its acknowledgement proves nothing about a single document. */
     @Override
     public @Nullable Boolean isUndelivered(DocumentKey document, long ownCommit) {
-        boolean mayHaveArrived = false;
+        boolean mayHaveArrived = areIncomplete;
         for (Receipt receipt : receipts) {
             if (ownCommit <= Math.min(receipt.commit, receipt.refused.mark(document))) {
                 if (receipt.isServer && !withheld.contains(document.collection())) {

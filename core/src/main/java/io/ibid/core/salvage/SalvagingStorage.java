@@ -152,7 +152,7 @@ public final class SalvagingStorage implements Storage {
         try {
             return opening.get();
         } catch (DamagedFileException damage) {
-            LOG.warn("The store is damaged, and is being salvaged: {}", Damage.withoutRemedy(damage));
+            LOG.warn("Opening the database has met damage, and the store is being salvaged: {}", damage.getMessage());
             salvage(0);
             durable.dropCache();
             return opening.get();
@@ -238,10 +238,13 @@ public final class SalvagingStorage implements Storage {
         return storage;
     }
 
+    /** A device's errors name no command of an operator. */
     private IbidException explain(IbidException failure) {
-        return failure.code() == ErrorCode.STORE_CLOSED && hasBeenReplaced && !isClosed
-                ? new SalvageInterruption()
-                : failure;
+        if (failure instanceof DamagedFileException) {
+            return new DamagedFileException(Damage.withoutRemedy(failure) + "; the device salvages itself, so try again", failure);
+        }
+        boolean isInterrupted = failure.code() == ErrorCode.STORE_CLOSED && hasBeenReplaced && !isClosed;
+        return isInterrupted ? new SalvageInterruption() : failure;
     }
 
     @Override
@@ -256,7 +259,11 @@ public final class SalvagingStorage implements Storage {
     @Override
     public void write(Batch batch) {
         boolean changesNames = SpareNames.concerns(batch);
-        require().write(batch);
+        try {
+            require().write(batch);
+        } catch (IbidException failure) {
+            throw explain(failure);
+        }
         if (changesNames) {
             areNamesStale.set(true);
         }

@@ -110,6 +110,7 @@ public final class StoreSalvage {
 
     private void rebuild(Rebuild rebuild, DamagedTables tables, long head) {
         StoreIdentity identity = surroundings.identity;
+        AcknowledgedCommits delivery = new AcknowledgedCommits(tables);
         rebuild.metadata(
                 new Metadata.Identity(
                         identity.databaseId(),
@@ -117,7 +118,7 @@ public final class StoreSalvage {
                         GeneratedId.ofStore(surroundings.randomness),
                         0),
                 head);
-        documents = rebuild.documents(new AcknowledgedCommits(tables));
+        documents = rebuild.documents(delivery);
         new ContentSalvage(tables, surroundings.blobs, mode == Mode.THOROUGH).run();
         rebuild.dropWhatCheckRefuses();
     }

@@ -273,6 +273,7 @@ public final class SyncEngine {
     /** Ends all sessions, and admits none until {@link #resumeAfterSalvage}. */
     public void pauseForSalvage() {
         sessions.setSalvaging(true);
+        host.peers().save(); // the salvage tells by the stored acknowledgements what was delivered
     }
 
     /** The store may have a new id, and may have lost what remote peers have sent. */

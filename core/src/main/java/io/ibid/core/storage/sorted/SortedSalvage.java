@@ -99,6 +99,11 @@ public final class SortedSalvage {
             journalled = journalled.with(mark.get());
             flush();
             folder.force();
+            for (String name : Journal.files(folder)) {
+                if (droppedEntries > 0 || report.files().contains(name)) {
+                    KeptFiles.keep(folder, name, folder);
+                }
+            }
         } catch (IOException | RuntimeException failure) {
             deleteTablesExcept(present, failure);
             throw failure;
@@ -188,11 +193,6 @@ public final class SortedSalvage {
         }
         if (droppedEntries > 0) {
             report.lose("dropped " + droppedEntries + " commits of the journal that cannot be read");
-        }
-        for (String name : Journal.files(folder)) {
-            if (droppedEntries > 0 || report.files().contains(name)) {
-                KeptFiles.keep(folder, name, folder);
-            }
         }
         return behind;
     }

@@ -78,7 +78,9 @@ final class StaleRecords {
                 && !RecordFlags.has(record[0], RecordFlags.TOMBSTONE)
                 && tables.snapshot().get(owner.changeKey(Rebuild.version(owner.recordKey(), record))) == null) {
             tables.batch().remove(owner.recordKey());
-            tables.lose(owner.loss("lost the deletion of the document", ""));
+            if (tables.mayHaveLost(Keys.CHANGES)) { // otherwise the change index lists it, and knows more
+                tables.lose(owner.loss("lost the deletion of the document", ""));
+            }
         }
     }
 

@@ -22,6 +22,8 @@ import java.util.List;
 
 /** Opens the store of a device's locked folder so that it salvages itself. */
 final class DeviceStore {
+    private static final int SPARE_BYTES = 1 << 20;
+
     private DeviceStore() {}
 
     static StoreSalvage.Surroundings surroundings(StoreIdentity identity, Blobs blobs) {
@@ -63,9 +65,21 @@ final class DeviceStore {
             return engine.open(store, profile);
         }
 
+        /** The copy is compacted at the end. An attempt that cannot fit would only fill the disk for everybody. */
+        private void requireSpace() throws IOException {
+            long neededBytes = SPARE_BYTES;
+            for (String name : folder().names()) {
+                neededBytes += KeptFiles.isKept(name) ? 0 : 2 * store.resolve(name).toFile().length();
+            }
+            if (folder().freeBytes() < neededBytes) {
+                throw new IOException("the disk is full: the salvage needs " + neededBytes + " free bytes");
+            }
+        }
+
         @Override
         public void repair(StoreSalvage salvage) {
             try (FolderUpdate update = new FolderUpdate(database)) {
+                requireSpace();
                 Path staged = update.stage(DatabaseDirectory.STORE);
                 engine.salvage(store, staged, salvage);
                 for (String file : salvage.damage().files()) {
@@ -73,7 +87,7 @@ final class DeviceStore {
                 }
                 update.commit(StoreKind.of(database));
             } catch (IOException e) {
-                throw new IbidException(ErrorCode.STORE_BACKEND, "cannot salvage the store " + store + ": " + e, e);
+                throw new IbidException(ErrorCode.STORE_BACKEND, "cannot salvage the store " + store + ": " + e.getMessage(), e);
             }
         }
     }

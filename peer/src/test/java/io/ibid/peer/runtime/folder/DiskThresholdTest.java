@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime.folder;
 
+import io.ibid.peer.disk.DiskFolder;
+import io.ibid.core.storage.file.KeptFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -66,6 +68,7 @@ class DiskThresholdTest {
         deadDataIsReclaimedByTheTimerOnceWritesPause();
         deadDataIsReclaimedAtClose();
         findingsAndLossesAreBounded();
+        aDeviceVerifiesASmallStoreAndKeepsItsDamagedFilesForAWhile();
         theLocalStateIsBounded();
         aBackupContinuesWithNewCursors();
         aFailedWriteIsBlamedOnTheDiskOnlyWhenItIsFull();
@@ -296,6 +299,34 @@ class DiskThresholdTest {
             assertThat(outcome.losses()).hasSize(4).last().asString().startsWith("7 more losses");
             assertThat(Files.readAllLines(outcome.kept().resolve("report.txt"))).hasSize(10);
             assertThat(Inspection.run(options)).isEmpty();
+        }
+    }
+
+    private void aDeviceVerifiesASmallStoreAndKeepsItsDamagedFilesForAWhile() throws IOException {
+        try (Till till = new Till(FolderKind.SORTED_FILES, temporary.resolve("till"))) {
+            Folders.fill(till.device, "c", 50, 1_000);
+            till.device.close();
+            Till.flip(till.tables().getFirst(), 10_000, 1);
+            Tuning recording = Tuning.production().recordingTo(coverage);
+            for (int verifiedBytes : new int[] {20_000, 100_000}) {
+                try (Tuning.Scope scope = recording.with(DiskThreshold.VERIFIED_STORE_BYTES, verifiedBytes).install()) {
+                    till.reopen();
+                }
+                assertThat(till.files(".bak")).hasSize(verifiedBytes / 100_000);
+            }
+            try (Tuning.Scope scope = recording.with(DiskThreshold.KEPT_DAMAGE_BYTES, 60_000).install()) {
+                till.device.close();
+                DiskFolder folder = new DiskFolder(till.store());
+                KeptFiles.keep(folder, "manifest-a", folder);
+                Files.write(till.store().resolve("large"), new byte[10_000]);
+                KeptFiles.keep(folder, "large", folder);
+                assertThat(till.files(".bak")).hasSize(2);
+                long expiryMs = KeptFiles.expire(folder, 1_000);
+                assertThat(KeptFiles.expire(folder, expiryMs - 1)).isEqualTo(expiryMs);
+                assertThat(till.files(".bak")).hasSize(2);
+                assertThat(KeptFiles.expire(folder, expiryMs)).isEqualTo(Long.MAX_VALUE);
+                assertThat(folder.names()).noneMatch(KeptFiles::isKept);
+            }
         }
     }
 

@@ -1,5 +1,7 @@
 package io.ibid.peer.runtime.folder;
 
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+import java.util.Comparator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -229,6 +231,67 @@ class SalvageTest {
                     .as("document %d in %s", i, outcome.losses())
                     .isNotEqualTo(rows.contains("{\"_id\":" + i + "}"));
         }
+    }
+
+    /** Ten documents of 50 kB, and a newer table that overwrites the first. Damages the older table at the value of one of them. */
+    private Path closedWithDamagedValueOf(int id) throws IOException {
+        try (OpenDatabase database = open(folder())) {
+            Folders.fill(database, "c", 10, 50_000);
+        }
+        rows("UPDATE c SET body = 'short' WHERE _id = 0");
+        Path table = tables().stream().max(Comparator.comparingLong(file -> file.toFile().length())).orElseThrow();
+        flipBit(table, Files.readString(table, StandardCharsets.ISO_8859_1).indexOf(id + "-xxxx") + 1_000);
+        return table;
+    }
+
+    @Test
+    void the_check_finds_damage_in_a_dead_value_which_no_merge_reads() throws IOException {
+        assumeTrue(kind == StoreKind.SORTED_FILES, "RocksDB may have dropped the value already");
+        assertCorrupt(closedWithDamagedValueOf(0));
+        Path copy = temporary.resolve("copy");
+        Folders.copy(folder(), copy);
+        assertThat(salvage().documents()).isEqualTo(10);
+        try (Storage storage = kind.engine().open(copy.resolve("ditto_store"), Profile.SMALL)) {
+            storage.erase(List.of()); // merges all runs, at the latest when it closes
+        }
+        assertThat(Inspection.run(DatabaseOptions.peer(copy, ID))).isEmpty();
+    }
+
+    @Test
+    void a_server_reports_damage_drops_nothing_and_serves_what_is_whole() throws IOException {
+        Path table = closedWithDamagedValueOf(5);
+        if (kind == StoreKind.SORTED_FILES) {
+            try (Storage storage = kind.engine().open(store(), Profile.SMALL)) {
+                storage.erase(List.of()); // each later opening resumes this merge, and meets the damage
+            }
+        }
+        for (int start = 0; start < 3; start++) {
+            try (OpenDatabase server = OpenDatabase.open(DatabaseOptions.server(folder(), ID))) {
+                assertThatThrownBy(() -> Folders.run(server, "SELECT body FROM c WHERE _id = 5")).hasMessageContaining("check");
+                assertThat(Folders.run(server, "SELECT n FROM c WHERE _id = 0")).hasSize(1);
+                assertThat(Folders.run(server, "SELECT message FROM system:sync_diagnosis WHERE cause = 'store_damaged'"))
+                        .singleElement()
+                        .asString()
+                        .contains(table.getFileName().toString());
+            }
+        }
+        assertThat(salvage().losses()).contains("lost the document 5 of c");
+    }
+
+    @Test
+    void a_torn_sector_behind_the_last_commit_is_listed_and_costs_nothing() throws IOException {
+        Path journal = killedAfterInserts();
+        byte[] content = Files.readAllBytes(journal);
+        int end = content.length;
+        while (content[end - 1] == 0) {
+            end--;
+        }
+        int sector = (end + 511) / 512 * 512;
+        Arrays.fill(content, sector, sector + 256, (byte) 0x5a);
+        Files.write(journal, content);
+        assertThat(Inspection.run(DatabaseOptions.peer(folder(), ID))).isEmpty();
+        assertThat(rows(ALL)).hasSize(100);
+        assertThat(rows("SELECT detail FROM system:losses")).singleElement().asString().contains("torn or damaged at byte " + sector);
     }
 
     @Test

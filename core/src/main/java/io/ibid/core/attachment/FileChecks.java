@@ -1,0 +1,77 @@
+package io.ibid.core.attachment;
+
+import io.ibid.core.error.IbidException;
+import io.ibid.core.env.Env;
+import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.record.AttachmentId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Reads the file of a content before a device's first fetch of it completes. A damaged or missing file then counts as missing at once, and
+ * the same fetch replaces it. Loop only.
+ */
+final class FileChecks {
+    /** Of a longer file only the last chunk is read, which shows whether it is gone or truncated. */
+    private static final int WHOLE_FILE_BYTES = 8 << 20;
+
+    private static final int REMEMBERED = 4_096;
+
+    private record Waiting(AttachmentId id, FetchListener listener) {}
+
+    private final Env env;
+    private final Set<AttachmentId> checked = new LinkedHashSet<>();
+    private final List<Waiting> waiting = new ArrayList<>();
+
+    FileChecks(Env env) {
+        this.env = env;
+    }
+
+    boolean isDue(Content content) {
+        return content.length() > BlobTable.CONTENT_BYTES_MAX && !checked.contains(content.id());
+    }
+
+    /**
+     * Reads a pinned content, which reports any damage itself.
+     *
+     * @param release runs in any case
+     * @param next runs after that, unless the listener was cancelled
+     */
+    void check(Content content, FetchListener listener, Runnable release, Runnable next) {
+        Waiting fetch = new Waiting(content.id(), listener);
+        waiting.add(fetch);
+        // The report of damage is a timer too, so it comes first. Any other failure is met again by the app's own read.
+        env.offload().run(() -> read(content), failure -> env.timers().after(0, () -> {
+            if (checked.size() == REMEMBERED) {
+                checked.remove(checked.iterator().next());
+            }
+            checked.add(content.id());
+            release.run();
+            if (waiting.remove(fetch)) {
+                next.run();
+            }
+        }));
+    }
+
+    private static void read(Content content) {
+        int chunks = new Shape(content.length()).chunks();
+        byte[] buffer = new byte[Shape.CHUNK_BYTES];
+        try (Content.Opened file = content.open()) {
+            for (int chunk = content.length() > WHOLE_FILE_BYTES ? chunks - 1 : 0; chunk < chunks; chunk++) {
+                file.readChunk(chunk, buffer, 0);
+            }
+        }
+    }
+
+    void cancel(AttachmentId id, FetchListener listener) {
+        waiting.remove(new Waiting(id, listener));
+    }
+
+    void close(IbidException cause) {
+        List<Waiting> failed = List.copyOf(waiting);
+        waiting.clear();
+        failed.forEach(fetch -> fetch.listener.failed(cause));
+    }
+}

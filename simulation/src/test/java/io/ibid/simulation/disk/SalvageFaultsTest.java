@@ -1,0 +1,262 @@
+package io.ibid.simulation.disk;
+
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import io.ibid.core.storage.file.FileCipher;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.ibid.core.env.Clock;
+import io.ibid.core.env.Randomness;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
+import io.ibid.core.memory.MemoryAccounts;
+import io.ibid.core.memory.MemoryUse;
+import io.ibid.core.query.data.Target;
+import io.ibid.core.query.data.Typing;
+import io.ibid.core.salvage.SalvagingStorage;
+import io.ibid.core.salvage.SortedFiles;
+import io.ibid.core.salvage.StoreSalvage;
+import io.ibid.core.storage.Batch;
+import io.ibid.core.storage.Snapshot;
+import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.StoreCipher;
+import io.ibid.core.storage.sorted.SortedStorage;
+import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.core.store.Commit;
+import io.ibid.core.store.Store;
+import io.ibid.core.store.check.Check;
+import io.ibid.core.store.decision.Transaction;
+import io.ibid.core.store.decision.WriteSettings;
+import io.ibid.core.store.image.LossTable;
+import io.ibid.core.store.image.StoreIdentity;
+import io.ibid.core.store.read.Published;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.StoreId;
+import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Value;
+import java.util.stream.Stream;
+import io.ibid.simulation.machine.SimulatedBlobs;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The salvage of a device's sorted files, at every block, and under power cuts, read errors and a full disk. */
+@Tag("slow")
+class SalvageFaultsTest {
+    private static final int ORDERS = 60;
+    private static final int TABLE_ORDERS = 25;
+
+    private final Random random = new Random(1);
+    private final StoreIdentity identity = new StoreIdentity("shop", new byte[StoreIdentity.KEY_LENGTH]);
+    private final SimulatedFolder original = new SimulatedFolder();
+    private StoreCipher cipher = StoreCipher.NONE;
+    private StoreId storeId;
+
+    private final Clock clock = new Clock() {
+        @Override
+        public long wallMs() {
+            return 1_700_000_000_000L;
+        }
+
+        @Override
+        public long monotonicMs() {
+            return 0;
+        }
+    };
+
+    private final Randomness randomness = new Randomness() {
+        @Override
+        public void fill(byte[] bytes) {
+            random.nextBytes(bytes);
+        }
+
+        @Override
+        public long below(long bound) {
+            return random.nextLong(bound);
+        }
+    };
+
+    /** Hundreds of salvages would fill pages of the log. */
+    @BeforeAll
+    static void be_quiet() {
+        ((Logger) LoggerFactory.getLogger("io.ibid")).setLevel(Level.OFF);
+    }
+
+    /** Leaves two tables, and a journal with the last orders. */
+    @BeforeEach
+    void fill() {
+        for (int first = 0; first < ORDERS; first += TABLE_ORDERS) {
+            Storage storage = open(original);
+            try (Store store = Store.open(storage, identity, clock, randomness)) {
+                storeId = store.storeId();
+                for (int id = first; id < Math.min(ORDERS, first + TABLE_ORDERS); id++) {
+                    Transaction transaction = store.head().transaction(WriteSettings.STANDARD);
+                    Value.Struct order = Value.Struct.builder().put("_id", Value.of(id)).put("text", Value.of("x".repeat(400))).build();
+                    transaction.insert("orders", order, Typing.FLEXIBLE, Target.Conflict.FAIL, false);
+                    try (Commit commit = store.write(transaction.seal())) {
+                        storage.sync();
+                    }
+                }
+            }
+            if (first + TABLE_ORDERS < ORDERS) {
+                storage.close();
+            }
+        }
+    }
+
+    private StoreOptions options() {
+        return new StoreOptions(cipher, new ManualBackground(), 1 << 20, MemoryAccounts.ofHeap(1 << 28).of(MemoryUse.STORE), warning -> {});
+    }
+
+    private Storage open(SimulatedFolder folder) {
+        return SalvagingStorage.open(
+                new SortedFiles(folder, cipher, this::options, opened -> {}),
+                new StoreSalvage.Surroundings(identity, new SimulatedBlobs(), clock, randomness),
+                List.of());
+    }
+
+    private SimulatedFolder damaged(String file, int at, int bytes) {
+        SimulatedFolder folder = original.afterKill();
+        byte[] content = folder.content(file).clone();
+        for (int i = at; i < Math.min(at + bytes, content.length); i++) {
+            content[i] ^= 0x10;
+        }
+        folder.setContent(file, content);
+        folder.forceFiles(name -> true);
+        assertThatCode(folder::force).doesNotThrowAnyException();
+        return folder;
+    }
+
+    private record Outcome(List<Long> missing, List<Long> listed, boolean hasNewId) {}
+
+    /** Opens the folder, and asserts that the store is sound and has lost nothing in silence. */
+    private Outcome outcome(SimulatedFolder folder) {
+        try (Storage storage = open(folder);
+                Store store = Store.open(storage, identity, clock, randomness);
+                Published state = store.published()) {
+            Snapshot snapshot = state.image().snapshot();
+            storage.verifyBlocks();
+            assertThat(Check.run(snapshot)).isEmpty();
+            List<Long> missing = new ArrayList<>();
+            for (long id = 0; id < ORDERS; id++) {
+                if (state.record(new DocumentKey("orders", DocumentId.of(Value.of(id)))) == null) {
+                    missing.add(id);
+                }
+            }
+            List<Value.Struct> rows = LossTable.rows(snapshot);
+            List<Long> listed = rows.stream()
+                    .flatMap(row -> Stream.ofNullable(row.get("document_id") instanceof Value.Int(long id) ? id : null))
+                    .sorted()
+                    .toList();
+            Outcome outcome = new Outcome(missing, listed, !store.storeId().equals(storeId));
+            assertThat(missing).containsAll(listed);
+            assertThat(missing.isEmpty() || (outcome.hasNewId && !rows.isEmpty())).isTrue();
+            return outcome;
+        }
+    }
+
+    @Test
+    void anywhere_one_flipped_bit_costs_nothing_and_two_cost_one_block_at_most() {
+        for (String file : original.names()) {
+            int length = Math.min(original.content(file).length, 14_000);
+            for (int at = 0; at < length; at += at < 32 ? 10 : 1_021) {
+                assertThat(outcome(damaged(file, at, 1)).missing).as("%s at %d", file, at).isEmpty();
+                assertThat(outcome(damaged(file, at, 2)).missing).as("%s at %d", file, at).hasSizeLessThan(10);
+            }
+        }
+    }
+
+    @Test
+    void a_power_cut_at_any_step_changes_nothing_of_the_result() {
+        Outcome expected = outcome(damaged("1-1.table", 5_000, 2));
+        assertThat(expected.listed).isNotEmpty().isEqualTo(expected.missing);
+        SimulatedFolder folder = damaged("1-1.table", 5_000, 2);
+        List<SimulatedFolder> cuts = new ArrayList<>();
+        folder.setHook((operation, file) -> cuts.add(folder.afterPowerCut(random)));
+        open(folder).close();
+        assertThat(cuts).hasSizeGreaterThan(30);
+        cuts.forEach(cut -> assertThat(outcome(cut)).isEqualTo(expected));
+    }
+
+    @Test
+    void a_read_error_at_any_step_costs_nothing_more() {
+        Outcome expected = outcome(damaged("1-1.table", 5_000, 2));
+        boolean[] hasFailed = {true};
+        for (int step = 0; hasFailed[0]; step += 3) {
+            hasFailed[0] = false;
+            SimulatedFolder folder = damaged("1-1.table", 5_000, 2);
+            int[] readsLeft = {step};
+            folder.setReadHook(file -> {
+                if (readsLeft[0]-- == 0) {
+                    hasFailed[0] = true;
+                    throw new IOException("input/output error");
+                }
+                return true;
+            });
+            try {
+                open(folder).close();
+            } catch (IbidException failure) {
+                assertThat(failure.code()).isEqualTo(ErrorCode.STORE_BACKEND);
+            }
+            assertThat(outcome(folder.afterKill())).as("read %d", step).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void without_space_the_intact_data_is_readable_and_the_salvage_follows_later() {
+        Outcome expected = outcome(damaged("1-1.table", 5_000, 2));
+        for (int freeBytes = 0; freeBytes < 200_000; freeBytes += 20_000) {
+            SimulatedFolder folder = damaged("1-1.table", 5_000, 2);
+            folder.setCapacity(folder.usedBytes() + freeBytes);
+            try (Storage storage = open(folder);
+                    Snapshot snapshot = storage.snapshot()) {
+                assertThat(snapshot.get(Keys.document(1, DocumentId.of(Value.of(ORDERS - 1))))).isNotNull();
+            }
+            folder.setCapacity(Long.MAX_VALUE);
+            assertThat(outcome(folder)).as("%d bytes", freeBytes).isEqualTo(expected);
+        }
+    }
+
+    @Test
+    void a_wrong_key_is_no_damage() {
+        SimulatedFolder folder = original.afterKill();
+        cipher = new StoreCipher() {
+            @Override
+            public byte[] newSalt() {
+                return NONE.newSalt();
+            }
+
+            @Override
+            public FileCipher forFile(String name, byte[] salt) {
+                return NONE.forFile("another " + name, salt);
+            }
+        };
+        assertThatThrownBy(() -> open(folder)).hasMessageContaining("may belong to another key");
+        assertThat(folder.names()).containsExactlyInAnyOrderElementsOf(original.names());
+        cipher = StoreCipher.NONE;
+        assertThat(outcome(folder)).isEqualTo(new Outcome(List.of(), List.of(), false));
+    }
+
+    @Test
+    void a_newer_format_is_no_damage_even_beside_some() {
+        SimulatedFolder folder = damaged("1-1.table", 5_000, 2);
+        try (Storage storage = SortedStorage.open(folder, options())) {
+            Batch batch = new Batch();
+            batch.put(Keys.meta(Keys.FORMAT), new ByteWriter().text("ibid").varint(2).toByteArray());
+            storage.write(batch);
+        }
+        byte[] table = folder.content("1-1.table");
+        assertThatThrownBy(() -> open(folder)).hasMessageContaining("its format is \"ibid 2\"");
+        assertThat(folder.content("1-1.table")).isEqualTo(table);
+    }
+}
