@@ -362,10 +362,15 @@ class DittoAttachmentTest {
                 damaged[1_000] ^= 1;
                 Files.write(file, damaged);
             }
-            peers[1].getStore().fetchAttachment(photo.getToken()).toCompletableFuture().get(Wait.LIMIT.toSeconds(), TimeUnit.SECONDS);
+            peers[1].getStore()
+                    .fetchAttachment(photo.getToken())
+                    .toCompletableFuture()
+                    .get(Wait.LIMIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(photo.getData()).isEqualTo(bytes);
             try (DittoQueryResult losses = peers[1].store.execute("SELECT attachment_id FROM system:losses")) {
-                assertThat(losses.getItems()).singleElement().matches(row -> row.getJsonString().contains(photo.getId()));
+                assertThat(losses.getItems())
+                        .singleElement()
+                        .matches(row -> row.getJsonString().contains(photo.getId()));
             }
         }
     }

@@ -89,7 +89,8 @@ public final class ContentSalvage {
             BlobTable.forget(tables.snapshot(), id, tables.batch());
             String detail = "dropped the attachment " + id + ": " + problem;
             List<UndeliveredContents.Entry> waiting = new ArrayList<>();
-            tables.forEach(Keys.attachment(Keys.UNDELIVERED_BY_CONTENT, id), (entryKey, entry) -> waiting.add(entry(entry)));
+            tables.forEach(
+                    Keys.attachment(Keys.UNDELIVERED_BY_CONTENT, id), (entryKey, entry) -> waiting.add(entry(entry)));
             waiting.forEach(entry -> giveUp(entry, detail));
             if (waiting.isEmpty()) {
                 tables.lose(new Loss(Loss.DAMAGED, detail).withContent(id).withUndelivered(false));

@@ -1,15 +1,15 @@
 package io.ibid.core.attachment;
 
-import io.ibid.core.store.image.Loss;
-import io.ibid.core.error.IbidException;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_SCAN_ROWS;
 
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Writer;
 import io.ibid.core.store.change.Change;
 import io.ibid.core.store.decision.Head;
 import io.ibid.core.store.image.BlobTable;
+import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.image.ReferenceTrust;
 import io.ibid.core.store.image.ReferenceTrust.Reference;
 import io.ibid.core.store.image.References;
@@ -68,7 +68,11 @@ final class Custody {
                     List<Loss> losses = new ArrayList<>();
                     new UndeliveredContents(head.newest().image()).first(id, entry -> !losses.add(entry.loss(detail)));
                     return head.addLosses(
-                            losses.isEmpty() ? List.of(new Loss(Loss.DAMAGED, detail).withContent(id).withUndelivered(false)) : losses);
+                            losses.isEmpty()
+                                    ? List.of(new Loss(Loss.DAMAGED, detail)
+                                            .withContent(id)
+                                            .withUndelivered(false))
+                                    : losses);
                 },
                 decided -> {
                     if (decided instanceof Decided.Failed(Throwable cause)) {

@@ -1,6 +1,5 @@
 package io.ibid.core.attachment;
 
-import java.util.function.BiConsumer;
 import static io.ibid.core.threshold.ChannelThreshold.ATTACHMENT_LISTED_ROWS;
 
 import io.ibid.core.env.Logs;
@@ -12,6 +11,7 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 

@@ -1,7 +1,7 @@
 package io.ibid.core.attachment;
 
-import io.ibid.core.error.IbidException;
 import io.ibid.core.env.Env;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.store.image.BlobTable;
 import io.ibid.core.store.record.AttachmentId;
 import java.util.ArrayList;
@@ -43,16 +43,19 @@ final class FileChecks {
         Waiting fetch = new Waiting(content.id(), listener);
         waiting.add(fetch);
         // The report of damage is a timer too, so it comes first. Any other failure is met again by the app's own read.
-        env.offload().run(() -> read(content), failure -> env.timers().after(0, () -> {
-            if (checked.size() == REMEMBERED) {
-                checked.remove(checked.iterator().next());
-            }
-            checked.add(content.id());
-            release.run();
-            if (waiting.remove(fetch)) {
-                next.run();
-            }
-        }));
+        env.offload()
+                .run(
+                        () -> read(content),
+                        failure -> env.timers().after(0, () -> {
+                            if (checked.size() == REMEMBERED) {
+                                checked.remove(checked.iterator().next());
+                            }
+                            checked.add(content.id());
+                            release.run();
+                            if (waiting.remove(fetch)) {
+                                next.run();
+                            }
+                        }));
     }
 
     private static void read(Content content) {

@@ -241,7 +241,8 @@ public final class SalvagingStorage implements Storage {
     /** A device's errors name no command of an operator. */
     private IbidException explain(IbidException failure) {
         if (failure instanceof DamagedFileException) {
-            return new DamagedFileException(Damage.withoutRemedy(failure) + "; the device salvages itself, so try again", failure);
+            return new DamagedFileException(
+                    Damage.withoutRemedy(failure) + "; the device salvages itself, so try again", failure);
         }
         boolean isInterrupted = failure.code() == ErrorCode.STORE_CLOSED && hasBeenReplaced && !isClosed;
         return isInterrupted ? new SalvageInterruption() : failure;

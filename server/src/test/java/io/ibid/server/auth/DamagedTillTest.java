@@ -1,13 +1,13 @@
 package io.ibid.server.auth;
 
-import io.ibid.peer.runtime.folder.DatabaseOptions;
-import io.ibid.peer.runtime.OpenDatabase;
 import static io.ibid.server.auth.ShopFixture.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.Ditto;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.Tuning;
+import io.ibid.peer.runtime.OpenDatabase;
+import io.ibid.peer.runtime.folder.DatabaseOptions;
 import io.ibid.peer.runtime.folder.StoreKind;
 import io.ibid.server.RealServer;
 import io.ibid.testkit.Wait;
@@ -41,7 +41,8 @@ final class DamagedTillTest {
         server = ShopFixture.server(folder, provider);
         rows(server, "INSERT INTO menu DOCUMENTS ({'_id': 'pie', 'price': 4})");
         Path store = folder.resolve(ShopFixture.TILL);
-        OpenDatabase.open(StoreKind.SORTED_FILES.chosenIn(DatabaseOptions.peer(store, "demo"))).close();
+        OpenDatabase.open(StoreKind.SORTED_FILES.chosenIn(DatabaseOptions.peer(store, "demo")))
+                .close();
         open();
         ShopFixture.logIn(till);
     }
@@ -61,7 +62,10 @@ final class DamagedTillTest {
 
     private void order(int from, int to) {
         for (int id = from; id < to; id++) {
-            rows(till, "INSERT INTO orders DOCUMENTS ({'_id': %d, 'state': 'open', 'text': '%s'})".formatted(id, "x".repeat(400)));
+            rows(
+                    till,
+                    "INSERT INTO orders DOCUMENTS ({'_id': %d, 'state': 'open', 'text': '%s'})"
+                            .formatted(id, "x".repeat(400)));
         }
     }
 
@@ -77,7 +81,8 @@ final class DamagedTillTest {
     /** Damages the block with this string in each table. */
     private void spoil(String text) throws IOException {
         try (Stream<Path> files = Files.list(folder.resolve(ShopFixture.TILL).resolve("ditto_store"))) {
-            for (Path table : files.filter(file -> file.toString().endsWith(".table")).toList()) {
+            for (Path table :
+                    files.filter(file -> file.toString().endsWith(".table")).toList()) {
                 String content = Files.readString(table, StandardCharsets.ISO_8859_1);
                 Files.writeString(table, content.replace(text, "?".repeat(text.length())), StandardCharsets.ISO_8859_1);
             }
@@ -90,7 +95,10 @@ final class DamagedTillTest {
         till.close();
         open();
         // This order fills a block, which separates the acknowledgements from the damage.
-        rows(till, "INSERT INTO orders DOCUMENTS ({'_id': -1, 'state': 'open', 'text': '%s'})".formatted("x".repeat(5_000)));
+        rows(
+                till,
+                "INSERT INTO orders DOCUMENTS ({'_id': -1, 'state': 'open', 'text': '%s'})"
+                        .formatted("x".repeat(5_000)));
         rows(till, "DELETE FROM orders WHERE _id = 10");
         rows(till, "UPDATE orders SET state = 'DELIVERED' WHERE _id = 11");
         sync();
@@ -99,33 +107,43 @@ final class DamagedTillTest {
         order(30, 50);
         till.close();
         spoil("DELIVERED");
-        try (Tuning.Scope scope = Tuning.production().with(DiskThreshold.VERIFIED_STORE_BYTES, 0).install()) {
+        try (Tuning.Scope scope =
+                Tuning.production().with(DiskThreshold.VERIFIED_STORE_BYTES, 0).install()) {
             open();
             assertThat(rows(till, "SELECT _id, state FROM orders WHERE _id IN (10, 11, 13)"))
                     .as("the statement meets the damage, and waits for the salvage")
                     .containsExactly("{\"_id\":13,\"state\":\"open\"}");
         }
-        assertThat(rows(till, "SELECT document_id, was_undelivered, user_id FROM system:losses WHERE document_id < 30 ORDER BY document_id"))
+        assertThat(
+                        rows(
+                                till,
+                                "SELECT document_id, was_undelivered, user_id FROM system:losses WHERE document_id < 30 ORDER BY document_id"))
                 .containsExactly(
                         "{\"document_id\":10,\"user_id\":\"ann\",\"was_undelivered\":false}",
                         "{\"document_id\":11,\"user_id\":\"ann\",\"was_undelivered\":false}",
                         "{\"document_id\":13,\"user_id\":\"ann\",\"was_undelivered\":true}");
         sync();
-        assertThat(rows(till, "SELECT _id FROM orders WHERE state != 'open' OR _id = 10")).containsExactly("{\"_id\":11}");
+        assertThat(rows(till, "SELECT _id FROM orders WHERE state != 'open' OR _id = 10"))
+                .containsExactly("{\"_id\":11}");
     }
 
     @Test
     void the_user_and_the_evicted_work_outlive_the_block_of_the_metadata() throws IOException {
         sync();
         till.sync.stop();
-        rows(till, "INSERT INTO orders DOCUMENTS ({'_id': -1, 'state': 'evicted', 'text': '%s'})".formatted("x".repeat(5_000)));
+        rows(
+                till,
+                "INSERT INTO orders DOCUMENTS ({'_id': -1, 'state': 'evicted', 'text': '%s'})"
+                        .formatted("x".repeat(5_000)));
         rows(till, "EVICT FROM orders WHERE _id = -1");
         order(0, 30);
         till.close();
         spoil("loggedOutAt");
         open();
-        assertThat(rows(till, "SELECT DISTINCT user_id FROM system:undelivered")).isEqualTo(List.of("{\"user_id\":\"ann\"}"));
-        assertThat(rows(till, "SELECT * FROM system:losses WHERE collection IS NOT NULL")).isEmpty();
+        assertThat(rows(till, "SELECT DISTINCT user_id FROM system:undelivered"))
+                .isEqualTo(List.of("{\"user_id\":\"ann\"}"));
+        assertThat(rows(till, "SELECT * FROM system:losses WHERE collection IS NOT NULL"))
+                .isEmpty();
         sync();
         assertThat(rows(server, ORDERS)).hasSize(31);
     }

@@ -1,13 +1,11 @@
 package io.ibid.simulation.disk;
 
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import io.ibid.core.storage.file.FileCipher;
-import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import io.ibid.core.env.Clock;
 import io.ibid.core.env.Randomness;
 import io.ibid.core.error.ErrorCode;
@@ -22,6 +20,7 @@ import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.FileCipher;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
@@ -39,16 +38,17 @@ import io.ibid.core.store.record.StoreId;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
-import java.util.stream.Stream;
 import io.ibid.simulation.machine.SimulatedBlobs;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 /** The salvage of a device's sorted files, at every block, and under power cuts, read errors and a full disk. */
 @Tag("slow")
@@ -101,7 +101,10 @@ class SalvageFaultsTest {
                 storeId = store.storeId();
                 for (int id = first; id < Math.min(ORDERS, first + TABLE_ORDERS); id++) {
                     Transaction transaction = store.head().transaction(WriteSettings.STANDARD);
-                    Value.Struct order = Value.Struct.builder().put("_id", Value.of(id)).put("text", Value.of("x".repeat(400))).build();
+                    Value.Struct order = Value.Struct.builder()
+                            .put("_id", Value.of(id))
+                            .put("text", Value.of("x".repeat(400)))
+                            .build();
                     transaction.insert("orders", order, Typing.FLEXIBLE, Target.Conflict.FAIL, false);
                     try (Commit commit = store.write(transaction.seal())) {
                         storage.sync();
@@ -115,7 +118,12 @@ class SalvageFaultsTest {
     }
 
     private StoreOptions options() {
-        return new StoreOptions(cipher, new ManualBackground(), 1 << 20, MemoryAccounts.ofHeap(1 << 28).of(MemoryUse.STORE), warning -> {});
+        return new StoreOptions(
+                cipher,
+                new ManualBackground(),
+                1 << 20,
+                MemoryAccounts.ofHeap(1 << 28).of(MemoryUse.STORE),
+                warning -> {});
     }
 
     private Storage open(SimulatedFolder folder) {
@@ -160,7 +168,8 @@ class SalvageFaultsTest {
                     .toList();
             Outcome outcome = new Outcome(missing, listed, !store.storeId().equals(storeId));
             assertThat(missing).containsAll(listed);
-            assertThat(missing.isEmpty() || (outcome.hasNewId && !rows.isEmpty())).isTrue();
+            assertThat(missing.isEmpty() || (outcome.hasNewId && !rows.isEmpty()))
+                    .isTrue();
             return outcome;
         }
     }
@@ -170,8 +179,12 @@ class SalvageFaultsTest {
         for (String file : original.names()) {
             int length = Math.min(original.content(file).length, 14_000);
             for (int at = 0; at < length; at += at < 32 ? 10 : 1_021) {
-                assertThat(outcome(damaged(file, at, 1)).missing).as("%s at %d", file, at).isEmpty();
-                assertThat(outcome(damaged(file, at, 2)).missing).as("%s at %d", file, at).hasSizeLessThan(10);
+                assertThat(outcome(damaged(file, at, 1)).missing)
+                        .as("%s at %d", file, at)
+                        .isEmpty();
+                assertThat(outcome(damaged(file, at, 2)).missing)
+                        .as("%s at %d", file, at)
+                        .hasSizeLessThan(10);
             }
         }
     }
@@ -220,7 +233,8 @@ class SalvageFaultsTest {
             folder.setCapacity(folder.usedBytes() + freeBytes);
             try (Storage storage = open(folder);
                     Snapshot snapshot = storage.snapshot()) {
-                assertThat(snapshot.get(Keys.document(1, DocumentId.of(Value.of(ORDERS - 1))))).isNotNull();
+                assertThat(snapshot.get(Keys.document(1, DocumentId.of(Value.of(ORDERS - 1)))))
+                        .isNotNull();
             }
             folder.setCapacity(Long.MAX_VALUE);
             assertThat(outcome(folder)).as("%d bytes", freeBytes).isEqualTo(expected);
@@ -252,7 +266,9 @@ class SalvageFaultsTest {
         SimulatedFolder folder = damaged("1-1.table", 5_000, 2);
         try (Storage storage = SortedStorage.open(folder, options())) {
             Batch batch = new Batch();
-            batch.put(Keys.meta(Keys.FORMAT), new ByteWriter().text("ibid").varint(2).toByteArray());
+            batch.put(
+                    Keys.meta(Keys.FORMAT),
+                    new ByteWriter().text("ibid").varint(2).toByteArray());
             storage.write(batch);
         }
         byte[] table = folder.content("1-1.table");

@@ -69,7 +69,9 @@ final class DeviceStore {
         private void requireSpace() throws IOException {
             long neededBytes = SPARE_BYTES;
             for (String name : folder().names()) {
-                neededBytes += KeptFiles.isKept(name) ? 0 : 2 * store.resolve(name).toFile().length();
+                neededBytes += KeptFiles.isKept(name)
+                        ? 0
+                        : 2 * store.resolve(name).toFile().length();
             }
             if (folder().freeBytes() < neededBytes) {
                 throw new IOException("the disk is full: the salvage needs " + neededBytes + " free bytes");
@@ -87,7 +89,8 @@ final class DeviceStore {
                 }
                 update.commit(StoreKind.of(database));
             } catch (IOException e) {
-                throw new IbidException(ErrorCode.STORE_BACKEND, "cannot salvage the store " + store + ": " + e.getMessage(), e);
+                throw new IbidException(
+                        ErrorCode.STORE_BACKEND, "cannot salvage the store " + store + ": " + e.getMessage(), e);
             }
         }
     }

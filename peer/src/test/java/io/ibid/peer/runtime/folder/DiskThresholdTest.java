@@ -1,7 +1,5 @@
 package io.ibid.peer.runtime.folder;
 
-import io.ibid.peer.disk.DiskFolder;
-import io.ibid.core.storage.file.KeptFiles;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,12 +8,14 @@ import io.ibid.core.storage.BulkWrite;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.KeptFiles;
 import io.ibid.core.store.record.Keys;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.threshold.ThresholdCoverage;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
+import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.rocksdb.RocksStorage;
 import io.ibid.peer.runtime.OpenDatabase;
@@ -304,17 +304,21 @@ class DiskThresholdTest {
 
     private void aDeviceVerifiesASmallStoreAndKeepsItsDamagedFilesForAWhile() throws IOException {
         try (Till till = new Till(FolderKind.SORTED_FILES, temporary.resolve("till"))) {
+            till.open();
             Folders.fill(till.device, "c", 50, 1_000);
             till.device.close();
             Till.flip(till.tables().getFirst(), 10_000, 1);
             Tuning recording = Tuning.production().recordingTo(coverage);
             for (int verifiedBytes : new int[] {20_000, 100_000}) {
-                try (Tuning.Scope scope = recording.with(DiskThreshold.VERIFIED_STORE_BYTES, verifiedBytes).install()) {
+                try (Tuning.Scope scope = recording
+                        .with(DiskThreshold.VERIFIED_STORE_BYTES, verifiedBytes)
+                        .install()) {
                     till.reopen();
                 }
                 assertThat(till.files(".bak")).hasSize(verifiedBytes / 100_000);
             }
-            try (Tuning.Scope scope = recording.with(DiskThreshold.KEPT_DAMAGE_BYTES, 60_000).install()) {
+            try (Tuning.Scope scope =
+                    recording.with(DiskThreshold.KEPT_DAMAGE_BYTES, 60_000).install()) {
                 till.device.close();
                 DiskFolder folder = new DiskFolder(till.store());
                 KeptFiles.keep(folder, "manifest-a", folder);

@@ -1,9 +1,8 @@
 package io.ibid.peer.runtime.folder;
 
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
-import java.util.Comparator;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -24,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -239,7 +239,9 @@ class SalvageTest {
             Folders.fill(database, "c", 10, 50_000);
         }
         rows("UPDATE c SET body = 'short' WHERE _id = 0");
-        Path table = tables().stream().max(Comparator.comparingLong(file -> file.toFile().length())).orElseThrow();
+        Path table = tables().stream()
+                .max(Comparator.comparingLong(file -> file.toFile().length()))
+                .orElseThrow();
         flipBit(table, Files.readString(table, StandardCharsets.ISO_8859_1).indexOf(id + "-xxxx") + 1_000);
         return table;
     }
@@ -267,9 +269,11 @@ class SalvageTest {
         }
         for (int start = 0; start < 3; start++) {
             try (OpenDatabase server = OpenDatabase.open(DatabaseOptions.server(folder(), ID))) {
-                assertThatThrownBy(() -> Folders.run(server, "SELECT body FROM c WHERE _id = 5")).hasMessageContaining("check");
+                assertThatThrownBy(() -> Folders.run(server, "SELECT body FROM c WHERE _id = 5"))
+                        .hasMessageContaining("check");
                 assertThat(Folders.run(server, "SELECT n FROM c WHERE _id = 0")).hasSize(1);
-                assertThat(Folders.run(server, "SELECT message FROM system:sync_diagnosis WHERE cause = 'store_damaged'"))
+                assertThat(Folders.run(
+                                server, "SELECT message FROM system:sync_diagnosis WHERE cause = 'store_damaged'"))
                         .singleElement()
                         .asString()
                         .contains(table.getFileName().toString());
@@ -291,7 +295,10 @@ class SalvageTest {
         Files.write(journal, content);
         assertThat(Inspection.run(DatabaseOptions.peer(folder(), ID))).isEmpty();
         assertThat(rows(ALL)).hasSize(100);
-        assertThat(rows("SELECT detail FROM system:losses")).singleElement().asString().contains("torn or damaged at byte " + sector);
+        assertThat(rows("SELECT detail FROM system:losses"))
+                .singleElement()
+                .asString()
+                .contains("torn or damaged at byte " + sector);
     }
 
     @Test

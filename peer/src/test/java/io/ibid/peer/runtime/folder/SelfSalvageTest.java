@@ -22,18 +22,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** A device repairs its own store, delivers what is intact, lists what is not, and ends equal to its server. */
 @Tag("slow")
 @ParameterizedClass
-@EnumSource(FolderKind.class)
+@MethodSource("kinds")
 class SelfSalvageTest {
     private static final String LOST_WORK =
             "SELECT document_id AS _id FROM system:losses WHERE was_undelivered AND collection = 'orders' ORDER BY document_id";
 
     /** A block of RocksDB has 8 KiB. */
     private static final int BLOCK_ORDERS_MAX = 20;
+
+    private static final int SPOILT_PLACES = 8;
 
     @Parameter
     private FolderKind kind;
@@ -43,9 +45,16 @@ class SelfSalvageTest {
 
     private Till till;
 
+    static List<FolderKind> kinds() {
+        return Boolean.getBoolean("ibid.long")
+                ? List.of(FolderKind.values())
+                : List.of(FolderKind.ROCKSDB, FolderKind.ENCRYPTED);
+    }
+
     @BeforeEach
     void open() {
         till = new Till(kind, temporary.resolve("till"));
+        till.open();
     }
 
     @AfterEach
@@ -142,6 +151,46 @@ class SelfSalvageTest {
             assertThat(till.run("SELECT _id FROM orders WHERE state = 'paid'")).hasSize(60);
             assertThat(till.run("SELECT * FROM system:losses WHERE collection = 'orders'"))
                     .hasSizeBetween(1, BLOCK_ORDERS_MAX);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void a_running_device_with_photos_and_an_index_survives_damage_to_any_block() throws IOException {
+        till.run("CREATE INDEX by_state ON orders (state)");
+        till.order(0, 20);
+        till.syncAndClose();
+        till.open();
+        till.photograph(1_000);
+        till.photograph(300_000);
+        till.order(20, 40);
+        till.run("EVICT FROM orders WHERE _id = 39");
+        till.device.close();
+        Path intact = temporary.resolve("intact");
+        Folders.copy(till.folder, intact);
+        for (int step = 0; step < 2 * SPOILT_PLACES; step++) {
+            till.close();
+            Path folder = temporary.resolve("step-" + step);
+            Folders.copy(intact, folder);
+            till = new Till(kind, folder);
+            List<Path> tables = till.tables();
+            Path table = tables.get(step % tables.size());
+            Till.flip(table, 20 + (Files.size(table) - 30) * (step / 2) / (SPOILT_PLACES - 1), 2);
+            try (Tuning.Scope scope = withoutVerification()) {
+                till.open();
+                till.connect();
+                till.awaitEqual();
+                till.order(40, 41);
+                till.awaitEqual();
+                int arrived = Folders.run(till.server, Till.ORDERS).size();
+                assertThat(arrived == 41
+                                || !till.run("SELECT * FROM system:losses").isEmpty())
+                        .as("step %d", step)
+                        .isTrue();
+                assertThat(arrived).as("step %d", step).isGreaterThanOrEqualTo(21);
+                assertThat(till.run("SELECT _id FROM orders WHERE state = 'open'"))
+                        .hasSize(arrived);
+            }
         }
     }
 

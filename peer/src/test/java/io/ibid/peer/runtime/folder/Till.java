@@ -37,7 +37,6 @@ final class Till implements AutoCloseable {
         this.folder = folder;
         server = OpenDatabase.open(DatabaseOptions.server(null, "shop"));
         server.sync().start(List.of("127.0.0.1:0"), List.of());
-        open();
     }
 
     void open() {
