@@ -15,6 +15,7 @@ oracles     /(Mutation)?OracleTest            generated SELECTs and mutations ag
 queries     ^core/.*/(query|live)/            generated joins, observers and hostile statements
 core        ^core/                            damaged stored formats, and models of the store
 stack       /RealStackTest                    two real peers against plain maps
+sweep       /FileSweepTest                    each file of a device damaged in turn, on both stores and with a key
 disk        ^peer/.*/(folder|journal)/        both stores under kills, power cuts and conversions
 peer        ^peer/                            the SDK with small heaps, on JDK 17 and in meshes of 50
 bench       ^bench/|BenchmarksTest            the benchmarks at small sizes

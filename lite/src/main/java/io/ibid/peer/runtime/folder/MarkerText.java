@@ -34,13 +34,15 @@ record MarkerText(String format, String databaseId, Condition condition) {
 
     private static final List<String> KNOWN = List.of(ROCKSDB, SORTED_FILES, ENCRYPTED, UPDATING);
     private static final Pattern FORMAT = Pattern.compile("ibid directory[ ,][ -~]+");
+    private static final Pattern NEWER = Pattern.compile("ibid directory ([3-9]|[1-9][0-9]+)(, [a-z -]+)*");
+    private static final String CHECKSUM = "crc32 ";
     private static final Pattern ID = Pattern.compile("[A-Za-z0-9_-]{1,64}");
 
     static byte[] encode(String format, String databaseId) {
         String lines = format + "\n" + databaseId + "\n";
         CRC32 crc = new CRC32();
         crc.update(lines.getBytes(ISO_8859_1));
-        return (lines + "crc32 " + Long.toHexString(crc.getValue()) + "\n").getBytes(ISO_8859_1);
+        return (lines + CHECKSUM + Long.toHexString(crc.getValue()) + "\n").getBytes(ISO_8859_1);
     }
 
     static MarkerText parse(byte[] content) {
@@ -52,7 +54,9 @@ record MarkerText(String format, String databaseId, Condition condition) {
             return new MarkerText(format, id, Condition.CHECKED);
         }
         boolean hasNoChecksum = text.equals(format + "\n" + id + "\n") && !id.isEmpty();
+        boolean failsChecksum = lines.length > 2 && lines[2].startsWith(CHECKSUM);
         return isWellFormed(format, hasNoChecksum)
+                        && (!failsChecksum || NEWER.matcher(format).matches())
                 ? new MarkerText(format, id, Condition.UNCHECKED)
                 : new MarkerText(format, "", Condition.DAMAGED);
     }
