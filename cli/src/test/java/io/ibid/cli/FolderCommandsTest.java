@@ -259,7 +259,8 @@ class FolderCommandsTest {
         assertThat(ended.code()).isEqualTo(1);
         assertThat(ended.err())
                 .startsWith("error: ")
-                .contains(folder.resolve("data").toString(), "check --salvage");
+                .contains(
+                        "ibid check --salvage --data " + folder.resolve("data").resolve("demo"));
         Ended salvaged = run("check", "--salvage");
         assertThat(salvaged.code()).isZero();
         assertThat(salvaged.out())

@@ -6,6 +6,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.Damage;
 import io.ibid.core.store.Checkpoint;
 import io.ibid.core.store.image.Metadata;
 import io.ibid.core.store.image.Residence;
@@ -111,7 +112,9 @@ final class JoiningFolder {
             contents.forEachFile(
                     (id, length) -> attachments.upload(local, id.toString(), SharedAttachments.IMPORT_TERM));
         } catch (IbidException e) {
-            throw e.code() == ErrorCode.STORE_CORRUPT ? refusal(e.getMessage() + "; run ibid check --salvage") : e;
+            throw e.code() == ErrorCode.STORE_CORRUPT
+                    ? refusal(e.getMessage() + "; run ibid check --salvage --data " + Damage.quoted(path))
+                    : e;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ibid.peer.disk;
 
 import io.ibid.core.storage.file.Folder;
+import io.ibid.core.storage.file.KeptFiles;
 import io.ibid.core.storage.file.OpenFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,8 +83,10 @@ public final class DiskFolder implements Folder {
             known = new KnownFile(path);
         }
         OpenFile file = new DiskFile(path, known, this::onLost);
-        synchronized (this) {
-            files.put(name, known);
+        if (!KeptFiles.isKept(name)) { // a user may take those away
+            synchronized (this) {
+                files.put(name, known);
+            }
         }
         return file;
     }

@@ -54,7 +54,8 @@ public final class SortedEngine implements StoreEngine {
     public void requireExists(Path directory) {
         if (!Files.isDirectory(directory) || !SortedStorage.exists(new DiskFolder(directory))) {
             throw new IbidException(
-                    ErrorCode.STORE_CORRUPT, "the store " + directory + " or its manifest is missing" + Damage.REMEDY);
+                    ErrorCode.STORE_CORRUPT,
+                    "the store " + directory + " or its manifest is missing" + Damage.remedy(directory));
         }
     }
 

@@ -34,7 +34,7 @@ final class Failures {
         if (code == Status.Code.Corruption || code == Status.Code.NotFound || isEmptyTable(words)) {
             return new DamagedFileException(
                     "cannot " + action + " the store " + directory + ": " + file(words) + " is damaged (" + message
-                            + ")" + Damage.REMEDY,
+                            + ")" + Damage.remedy(directory),
                     cause);
         }
         if (code == Status.Code.IOError && LOCKED.matcher(words).find()) {

@@ -26,7 +26,7 @@ public final class RocksEngine implements StoreEngine {
         if (!Files.exists(directory.resolve("CURRENT"))) {
             throw new IbidException(
                     ErrorCode.STORE_CORRUPT,
-                    "the store " + directory + " or its file CURRENT is missing" + Damage.REMEDY);
+                    "the store " + directory + " or its file CURRENT is missing" + Damage.remedy(directory));
         }
     }
 

@@ -68,7 +68,8 @@ class FileSweepTest {
                                 .isFalse();
                     } catch (RuntimeException | AssertionError e) {
                         failures.add(name + " " + harm + ": " + e);
-                        System.out.println("XX " + name + " " + harm + ": " + e.toString().replace('\n', ' '));
+                        System.out.println(
+                                "XX " + name + " " + harm + ": " + e.toString().replace('\n', ' '));
                     }
                 }
             }

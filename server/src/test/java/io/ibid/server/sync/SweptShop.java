@@ -206,7 +206,9 @@ final class SweptShop {
                     .map(row -> row.get("attachment_id"))
                     .toList();
             assertThat(rows(server, "SELECT * FROM system:missing_attachments"))
-                    .as("photos that the server lacks, beside the losses %s", rows(ditto, "SELECT * FROM system:losses"))
+                    .as(
+                            "photos that the server lacks, beside the losses %s",
+                            rows(ditto, "SELECT * FROM system:losses"))
                     .allMatch(missing -> lost.contains(missing.get("_id")));
         });
     }

@@ -43,6 +43,6 @@ public interface Folder {
 
     /** Ends each error about a damaged file in this folder. */
     default String remedy() {
-        return Damage.REMEDY;
+        return Damage.remedy(this);
     }
 }

@@ -211,7 +211,8 @@ public final class BackupSource implements AutoCloseable {
         try (InputStream in = Files.newInputStream(file)) {
             if (SealedLines.copy(in, SideFiles.cipherOf(file, cipher), out, DataCipher.NONE) > 0) {
                 throw new IbidException(
-                        ErrorCode.STORE_CORRUPT, "the file " + file + " is damaged or was altered" + Damage.REMEDY);
+                        ErrorCode.STORE_CORRUPT,
+                        "the file " + file + " is damaged or was altered" + Damage.remedy(file));
             }
         }
     }

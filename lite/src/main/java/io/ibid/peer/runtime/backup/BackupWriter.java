@@ -196,7 +196,8 @@ public final class BackupWriter {
     private static IbidException damaged(AttachmentId id, String how) {
         return new IbidException(
                 ErrorCode.STORE_CORRUPT,
-                "the file of the attachment " + id + " is " + how + "; stop the process and run ibid check --salvage");
+                "the file of the attachment " + id + " is " + how
+                        + "; stop the process and run ibid check --salvage --data FOLDER");
     }
 
     private void writeFile(String name, byte[] content) throws IOException {

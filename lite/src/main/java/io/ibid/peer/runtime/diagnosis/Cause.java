@@ -9,7 +9,8 @@ import java.util.Locale;
 public enum Cause {
     STORAGE_FAILED(
             "Free disk space; writes and sync then resume by themselves. If the disk is damaged, or files were removed or moved, repair that and restart the peer."),
-    STORE_DAMAGED("Stop this peer, and run ibid check --salvage on its folder, or restore the folder from a backup."),
+    STORE_DAMAGED(
+            "Stop this peer, and run ibid check --salvage --data FOLDER on its folder, or restore the folder from a backup."),
     SYNC_STOPPED("Start sync, in the SDK with sync.start()."),
     NO_TRANSPORT(
             "Turn on discovery with --lan or --bluetooth, or name a peer or a server with --connect; in the SDK, use DittoTransportConfig."),

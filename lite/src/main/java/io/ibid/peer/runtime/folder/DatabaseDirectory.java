@@ -85,7 +85,9 @@ public final class DatabaseDirectory implements AutoCloseable {
             DataKeyFile.requireOwnKey(path, cipher);
             StoreEngine engine = StoreKind.of(path).engine(cipher);
             this.deviceKey = DeviceKey.open(
-                    path.resolve(AUTH), cipher, onDamage == OnDamage.SALVAGE ? DeviceKey.IfLost.RENEW : DeviceKey.IfLost.REFUSE);
+                    path.resolve(AUTH),
+                    cipher,
+                    onDamage == OnDamage.SALVAGE ? DeviceKey.IfLost.RENEW : DeviceKey.IfLost.REFUSE);
             FormatMarker.complete(path);
             if (encryptionKey != null) {
                 releases.push(new DataKeyWatch(path, DataKeyFile.wrapped(path, encryptionKey))::close);

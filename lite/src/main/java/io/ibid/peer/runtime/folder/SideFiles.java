@@ -67,7 +67,8 @@ public record SideFiles(Path folder, DataCipher cipher) {
         if (!damaged.isEmpty()) {
             throw new IbidException(
                     ErrorCode.STORE_CORRUPT,
-                    "the file " + damaged.getFirst() + " is damaged or was altered" + Damage.REMEDY);
+                    "the file " + damaged.getFirst() + " is damaged or was altered"
+                            + Damage.remedy(damaged.getFirst()));
         }
         for (String name : FOLDERS) {
             Path staged = update.stage(name);
