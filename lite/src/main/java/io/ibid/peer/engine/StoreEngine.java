@@ -24,7 +24,7 @@ public interface StoreEngine {
     Storage scratch(Path directory);
 
     /**
-     * Creates a store with what can be read of a damaged one, and finishes the salvage on it. Leaves the damaged files as they are.
+     * Creates a store with what can be read of a damaged one, and finishes the salvage on it. Drops nothing from the damaged files.
      *
      * @param target absent or empty
      */

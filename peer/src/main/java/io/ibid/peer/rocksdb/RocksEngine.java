@@ -38,7 +38,7 @@ public final class RocksEngine implements StoreEngine {
     @Override
     public void salvage(Path damaged, Path target, StoreSalvage salvage) throws IOException {
         try (RocksStorage storage = new RocksStorage(target, Profile.SMALL)) {
-            new StorageSalvage(damaged, storage, salvage.damage()).run();
+            new StorageSalvage(damaged, storage, salvage.damage()).run(target.resolve("trial.tmp"));
             salvage.finish(storage);
             storage.compactAll();
         }

@@ -28,7 +28,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * Copies what can be read of a damaged {@link RocksStorage} into another storage, and changes none of its files but a useless {@code CURRENT}. One use.
+ * Copies what can be read of a damaged {@link RocksStorage} into another storage, and changes its files only to undo their damage. One use.
  *
  * <p>Each SST file is read by itself, so that a damaged one hides nothing of the others. RocksDB, opened read-only, says for each key found
  * there what its current value is, or that it was removed. Where it cannot, because the manifest or a newer block is damaged, the newest
@@ -51,13 +51,21 @@ final class StorageSalvage {
         this.lengths = new FileLengths(directory);
     }
 
-    void run() throws IOException {
+    /** @param trials a free name for a temporary file */
+    void run(Path trials) throws IOException {
         NativeLibrary.load();
         reportDamage(lengths::load);
         repairPointerToManifest();
         try (Settings settings = new Settings(Profile.SMALL)) {
             // A mapped file that is too short would end the process.
             Options options = settings.options.setAllowMmapReads(false).setParanoidChecks(false);
+            for (Path file : tableFiles(null)) {
+                long corrected = TableCorrection.correct(file, trials, options);
+                if (corrected >= 0) {
+                    report.note(
+                            "the file " + file.getFileName() + " is damaged at byte " + corrected + Damage.CORRECTED);
+                }
+            }
             try (RocksDB database = openReadOnly(options)) {
                 for (Path file : tableFiles(database)) {
                     copy(file, options, database);
