@@ -5,6 +5,7 @@ import static io.ibid.simulation.AttachmentLab.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.attachment.Content;
+import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
 import io.ibid.core.database.Database;
 import io.ibid.core.storage.Snapshot;
@@ -263,6 +264,26 @@ class RestoredServerTest {
         shop.lab.run(50 * HOUR_MS);
         assertThat(shop.stores(photo)).isFalse();
         assertThat(shop.kept()).isEqualTo(new Totals(1, 0));
+    }
+
+    @Test
+    void a_regional_server_delivers_its_evicted_orders_again_when_its_upstream_is_restored() {
+        shop.disconnect();
+        SimulatedPeer regional = shop.lab.peer(false);
+        regional.isRegional = true;
+        regional.logIn(new Grant("north", Permissions.ALL, Value.Struct.EMPTY, false, 1, Grant.NEVER));
+        shop.lab.start(regional, List.of(shop.server));
+        shop.fixture.connect(shop.till, regional);
+        shop.lab.run(3_000);
+        shop.finish("2");
+        shop.fixture.disconnect(shop.till, regional);
+        assertThat(shop.done("2")).isEqualTo("1");
+        shop.lab.write(regional, t -> Lab.evict(t, "orders", "2"));
+
+        shop.restore(true);
+        assertThat(shop.done("2")).isEqualTo("nothing");
+        shop.lab.run(MINUTE_MS);
+        assertThat(shop.done("2")).isEqualTo("1");
     }
 
     // ---- without a copy
