@@ -552,7 +552,7 @@ public final class SimulationRun implements Cluster {
             Destruction destruction = files.takeDestruction();
             oracle.damaged(peer.number(), state, destruction::covers, isRestored);
             if (shop != null) {
-                shop.oracle.damaged(peer.number(), state, destruction::covers);
+                shop.oracle.damaged(peer.number(), state, destruction);
             }
         }
     }

@@ -21,7 +21,7 @@ import java.util.List;
 /**
  * The file {@code names}: a spare copy of the few entries without which a device's intact documents are useless. These are the names of the
  * collections and of the newest actors, the definitions of the indexes, and the users. The store's own entries always count where they
- * exist, so the file is written without an fsync. Stateless.
+ * exist, so only a change of the users is fsynced: without its author, retained work can never be sent. Stateless.
  *
  * <p>Layout: a salt, 4 bytes of length, and one sealed block of keys and values, each as a blob.
  */
@@ -61,7 +61,8 @@ public final class SpareNames {
             }
         }
         byte[] plain = entries.toByteArray();
-        if (Arrays.equals(plain, readBlock(folder, cipher))) {
+        byte[] earlier = readBlock(folder, cipher);
+        if (Arrays.equals(plain, earlier)) {
             return;
         }
         byte[] salt = cipher.newSalt();
@@ -71,7 +72,23 @@ public final class SpareNames {
         sealer.seal(0, plain, plain.length, bytes, HEADER_BYTES);
         try (OpenFile file = folder.openSpare(FILE)) {
             file.write(0, bytes, bytes.length);
+            if (!usersIn(plain).equals(usersIn(earlier))) {
+                file.force();
+                folder.force();
+            }
         }
+    }
+
+    private static List<ByteBuffer> usersIn(byte[] block) {
+        List<ByteBuffer> users = new ArrayList<>();
+        for (ByteReader in = new ByteReader(block); in.remaining() > 0; ) {
+            byte[] key = in.blob();
+            byte[] value = in.blob();
+            if (key[0] == Keys.LOCAL_STATE) {
+                users.add(ByteBuffer.wrap(value));
+            }
+        }
+        return users;
     }
 
     /** The entries of the file; none if it is absent or damaged. */

@@ -12,6 +12,7 @@ import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.record.AttachmentId;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Keys;
@@ -42,6 +43,8 @@ public final class Destruction {
     /** Whether something was destroyed that any document may depend on, such as the name of an author. */
     private boolean isTotal;
 
+    private boolean coversUsers;
+
     /** Adds what the folder's flipped bits destroy. The store in it must be closed, and is not changed. */
     public void add(SimulatedFolder folder) {
         try (Storage written = open(folder.afterKill(), name -> false);
@@ -57,7 +60,11 @@ public final class Destruction {
                 }
                 if (!Arrays.equals(value, readOrNull(after, key))) {
                     keys.add(ByteBuffer.wrap(key));
-                    isTotal |= key[0] == Keys.PARTS || (isUnspared(key, spare) && isInTable(after, key));
+                    boolean isSpared = spare.stream()
+                            .anyMatch(entry -> Arrays.equals(entry.key(), key) && Arrays.equals(entry.value(), value));
+                    boolean isName = isName(key, Keys.ACTORS) || isName(key, Keys.COLLECTION_NAMES);
+                    isTotal |= key[0] == Keys.PARTS || (isName && !isSpared && isInTable(after, key));
+                    coversUsers |= isOfUsers(key) && !isSpared && isInTable(after, key);
                 }
             });
         } catch (IOException failure) {
@@ -65,12 +72,13 @@ public final class Destruction {
         }
     }
 
-    private static boolean isUnspared(byte[] key, List<Batch.Put> spare) {
-        return (isName(key, Keys.ACTORS) || isName(key, Keys.COLLECTION_NAMES))
-                && spare.stream().noneMatch(entry -> Arrays.equals(entry.key(), key));
+    private static boolean isOfUsers(byte[] key) {
+        return LoginTable.prefixes().stream()
+                .anyMatch(prefix ->
+                        key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length));
     }
 
-    /** A name in the lost part of the journal is used only by documents in that part. */
+    /** A name or user in the lost part of the journal concerns only the documents in that part. */
     private static boolean isInTable(Snapshot damaged, byte[] key) {
         try {
             damaged.get(key);
@@ -152,6 +160,11 @@ public final class Destruction {
             isDestroyed |= keys.contains(ByteBuffer.wrap(RetainedKeys.copy(user, collection, document.id())));
         }
         return isDestroyed;
+    }
+
+    /** Whether both copies of a user's entry are destroyed, so that the device cannot tell who has written what. */
+    public boolean coversUsers() {
+        return coversUsers;
     }
 
     /** Whether a row of the attachment is destroyed. */

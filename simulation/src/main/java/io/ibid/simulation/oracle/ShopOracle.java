@@ -20,6 +20,7 @@ import io.ibid.core.store.record.AttachmentToken;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.Record;
 import io.ibid.core.value.Value;
+import io.ibid.simulation.disk.Destruction;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import io.ibid.simulation.population.User;
@@ -32,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -182,10 +182,20 @@ public final class ShopOracle {
                 .forEach(write -> write.content = null);
     }
 
-    /** A device need not deliver a content whose rows are destroyed, but must list it unless the server has it. */
-    public void damaged(int device, Published state, Predicate<AttachmentId> isDestroyed) {
+    /**
+     * A device need not deliver a content whose rows are destroyed, nor a write whose author it can no longer tell. It must list what the server
+     * lacks of those.
+     */
+    public void damaged(int device, Published state, Destruction destruction) {
         for (Write write : writes) {
-            if (write.device() == device && write.content != null && isDestroyed.test(write.content)) {
+            if (write.device() == device && destruction.coversUsers()) {
+                if (isOwed(write) && !hasReached(SERVER, write)) {
+                    DestroyedWrites.requireListed(device, state, write.key, "the author of " + write);
+                }
+                write.isGivenUp = true;
+                write.wasPermitted = true;
+            }
+            if (write.device() == device && write.content != null && destruction.covers(write.content)) {
                 if (isOwed(write) && peers.get(SERVER).process() != null && lacksContent(write)) {
                     DestroyedWrites.requireListed(device, state, write.key, write.content);
                 }

@@ -16,6 +16,7 @@ import io.ibid.core.query.data.Target;
 import io.ibid.core.query.data.Typing;
 import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.salvage.SortedFiles;
+import io.ibid.core.salvage.SpareNames;
 import io.ibid.core.salvage.StoreSalvage;
 import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Snapshot;
@@ -29,6 +30,7 @@ import io.ibid.core.store.Store;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.StoreIdentity;
 import io.ibid.core.store.read.Published;
@@ -274,5 +276,21 @@ class SalvageFaultsTest {
         byte[] table = folder.content("1-1.table");
         assertThatThrownBy(() -> open(folder)).hasMessageContaining("its format is \"ibid 2\"");
         assertThat(folder.content("1-1.table")).isEqualTo(table);
+    }
+
+    /** With a stale copy, the work that the newest user has retained would lose its author when the store's own entry is damaged. */
+    @Test
+    void a_change_of_user_survives_a_power_cut_in_the_spare_names() throws IOException {
+        SimulatedFolder folder = original.afterKill();
+        Batch login = new Batch();
+        LoginTable.presentNumber(1).writeTo(login, 1);
+        try (Storage storage = open(folder)) {
+            storage.write(login);
+            storage.sync();
+            for (int cut = 0; cut < 10; cut++) {
+                assertThat(SpareNames.read(folder.afterPowerCut(random), cipher))
+                        .anyMatch(entry -> entry.key()[0] == Keys.LOCAL_STATE);
+            }
+        }
     }
 }
