@@ -8,6 +8,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.PermanentStorageException;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.Store;
@@ -277,8 +278,8 @@ public final class WritePath implements Writer {
             if (store.hasUnfinishedWrite() && change.makesCommit()) {
                 lastCommit = store.head().commitId() + 1;
             }
-            return failed(
-                    store.hasUnfinishedWrite() && ReadOnlyMode.mayRecoverFrom(e) ? ReadOnlyMode.unconfirmed(e) : e);
+            boolean mayBeFinished = ReadOnlyMode.mayRecoverFrom(e) || e instanceof DamagedFileException;
+            return failed(store.hasUnfinishedWrite() && mayBeFinished ? ReadOnlyMode.unconfirmed(e) : e);
         } finally {
             isWriting = false;
         }

@@ -40,6 +40,9 @@ final class AcknowledgedCommits implements Rebuild.Delivery {
     /** What a device wanted is not stored, so its acknowledgement proves nothing about a single document. */
     @Override
     public @Nullable Boolean isUndelivered(DocumentKey document, long ownCommit) {
+        if (ownCommit == 0 || document.collection().equals(DocumentKey.SMALL_PEER_INFO)) {
+            return false; // others have written it, or the device writes it again by itself
+        }
         boolean mayHaveArrived = areIncomplete;
         for (Receipt receipt : receipts) {
             if (ownCommit <= Math.min(receipt.commit, receipt.refused.mark(document))) {
@@ -48,9 +51,6 @@ final class AcknowledgedCommits implements Rebuild.Delivery {
                 }
                 mayHaveArrived |= !receipt.isServer;
             }
-        }
-        if (ownCommit == 0) {
-            return false;
         }
         return mayHaveArrived ? null : Boolean.TRUE;
     }

@@ -35,7 +35,10 @@ final class DeviceStore {
         Path store = folder.resolve(DatabaseDirectory.STORE);
         List<String> knownDamage = List.of();
         try {
+            Salvage.undoIfInterrupted(folder);
             DatabaseDirectory.requireStore(folder, engine);
+        } catch (IOException e) {
+            throw new IbidException(ErrorCode.STORE_BACKEND, "cannot open the store " + store + ": " + e, e);
         } catch (IbidException missing) {
             if (missing.code() != ErrorCode.STORE_CORRUPT) {
                 throw missing;

@@ -79,7 +79,7 @@ public final class Salvage {
     private Outcome replaceStore(StoreIdentity identity) throws IOException {
         requireStore();
         FileTree.delete(work);
-        Path kept = keptDirectory(lastKeptNumber() + 1);
+        Path kept = folder.resolve(KEPT_PREFIX + (lastKeptNumber(folder) + 1));
         FileTree.create(kept);
         Outcome outcome;
         try (SalvageFiles report = new SalvageFiles(kept, cipher)) {
@@ -98,12 +98,19 @@ public final class Salvage {
         return new Outcome(outcome.documents(), losses, kept);
     }
 
-    /** A salvage that was killed between its two moves has left no store in place: it starts again from the old one. */
-    private void requireStore() throws IOException {
-        Path moved = keptDirectory(lastKeptNumber()).resolve(STORE);
-        if (!Files.exists(store) && Files.exists(work.resolve(STORE)) && Files.exists(moved)) {
-            DurableFile.move(moved, store);
+    /** A salvage that was killed between its two moves has left no store in place. This moves the old one back. */
+    static void undoIfInterrupted(Path folder) throws IOException {
+        if (!Files.exists(folder.resolve(STORE))
+                && Files.exists(folder.resolve(WORK).resolve(STORE))) {
+            Path moved = folder.resolve(KEPT_PREFIX + lastKeptNumber(folder)).resolve(STORE);
+            if (Files.exists(moved)) {
+                DurableFile.move(moved, folder.resolve(STORE));
+            }
         }
+    }
+
+    private void requireStore() throws IOException {
+        undoIfInterrupted(folder);
         if (!Files.isDirectory(store)) {
             throw new IbidException(
                     ErrorCode.STORE_CORRUPT,
@@ -111,11 +118,7 @@ public final class Salvage {
         }
     }
 
-    private Path keptDirectory(int number) {
-        return folder.resolve(KEPT_PREFIX + number);
-    }
-
-    private int lastKeptNumber() throws IOException {
+    private static int lastKeptNumber(Path folder) throws IOException {
         try (Stream<Path> entries = Files.list(folder)) {
             return entries.map(entry -> entry.getFileName().toString())
                     .filter(name -> name.matches(KEPT_PREFIX + "[0-9]{1,9}"))

@@ -275,6 +275,18 @@ class SelfSalvageTest {
     }
 
     @Test
+    void a_store_that_a_killed_command_has_moved_aside_is_not_lost() throws IOException {
+        till.order(0, 5);
+        till.device.close();
+        Files.createDirectories(till.folder.resolve("ibid_salvage/ditto_store"));
+        Files.move(
+                till.store(),
+                Files.createDirectory(till.folder.resolve("ibid_damaged-1")).resolve("ditto_store"));
+        till.open();
+        assertThat(till.run(Till.ORDERS)).hasSize(5);
+    }
+
+    @Test
     void a_copy_that_is_unpacked_over_a_killed_folder_opens_also_on_a_server() throws IOException {
         till.order(0, 3);
         till.device.close();
