@@ -23,7 +23,7 @@ import java.util.regex.Pattern;
  *
  * <p>Its first line is about RocksDB's manifest. RocksDB takes one that ends early for an older state of the store, and deletes the SST
  * files that it does not name: all documents, at worst. The line is renewed before the journal lets go of anything that SST files hold.
- * A line for each file of the journal follows.
+ * The position at which the journal began follows, and a line for each of its files.
  */
 final class FileLengths implements Journal.Lengths {
     private static final String FILE = "ibid_manifest";
@@ -33,10 +33,13 @@ final class FileLengths implements Journal.Lengths {
     private static final Pattern MANIFEST_LINE = Pattern.compile("(MANIFEST-[0-9]+)" + LENGTH);
     private static final Pattern JOURNAL_LINE = Pattern.compile("(journal-[0-9]+\\.wal)" + LENGTH);
 
+    private static final Pattern BEGIN_LINE = Pattern.compile("begin" + LENGTH);
+
     private final Path directory;
     private final SortedMap<String, Long> journal = new TreeMap<>();
     private String manifest = "";
     private long manifestBytes;
+    private long begin = -1;
     /** Whether the last write has failed, so that the file may differ from these fields. */
     private boolean isStale;
 
@@ -79,7 +82,12 @@ final class FileLengths implements Journal.Lengths {
         }
         manifest = line.group(1);
         manifestBytes = Long.parseLong(line.group(2));
-        for (int at = line.end(); at < text.length(); at = line.end()) {
+        int at = line.end();
+        if (line.usePattern(BEGIN_LINE).region(at, text.length()).lookingAt()) {
+            begin = Long.parseLong(line.group(1));
+            at = line.end();
+        }
+        for (; at < text.length(); at = line.end()) {
             if (!line.usePattern(JOURNAL_LINE).region(at, text.length()).lookingAt()) {
                 return false;
             }
@@ -97,6 +105,16 @@ final class FileLengths implements Journal.Lengths {
             file.force(false);
         }
         write();
+    }
+
+    /** The journal is empty, and continues at this position. It is recorded with the first file. */
+    synchronized void beginAt(long position) {
+        begin = position;
+    }
+
+    @Override
+    public synchronized long begin() {
+        return begin;
     }
 
     @Override
@@ -122,6 +140,9 @@ final class FileLengths implements Journal.Lengths {
     /** In place when the length stays, as it mostly does: a disk writes one sector whole or not at all, and a new file costs two fsyncs. */
     private void write() throws IOException {
         StringBuilder lines = new StringBuilder(line(manifest, manifestBytes));
+        if (begin >= 0 && !journal.isEmpty()) {
+            lines.append(line("begin", begin));
+        }
         journal.forEach((name, length) -> lines.append(line(name, length)));
         byte[] text = lines.toString().getBytes(StandardCharsets.ISO_8859_1);
         Path file = directory.resolve(FILE);

@@ -72,6 +72,7 @@ final class JournalledWrites implements Writes, Journal.Home {
         try {
             if (journal.recover(this::apply)) {
                 checkpointed = journal.next();
+                lengths.beginAt(checkpointed);
             } else if (Flushes.haveRoom(directory, database)) { // on a full disk the store still opens for reading
                 checkpoint();
             }
@@ -227,6 +228,7 @@ final class JournalledWrites implements Writes, Journal.Home {
         settle();
         lengths.noteManifest();
         journal.clear();
+        lengths.beginAt(journal.next());
     }
 
     /** Leaves the journal for the next process. */

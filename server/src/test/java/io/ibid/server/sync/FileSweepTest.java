@@ -11,7 +11,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -42,13 +41,13 @@ class FileSweepTest {
         "ENCRYPTED, true"
     })
     void every_file(SweptShop.Store store, boolean isKilled) throws IOException {
-        sweep(new SweptShop(root, store, isKilled), System.getProperty("sweep", ".+"), List.of(Harm.values()));
+        sweep(new SweptShop(root, store, isKilled), ".+", List.of(Harm.values()));
     }
 
-    @Test
-    void a_key_the_marker_and_the_journal() throws IOException {
-        SweptShop shop = new SweptShop(root, SweptShop.Store.ENCRYPTED, true);
-        sweep(shop, "ibid_format|ibid_encryption|.*journal.*", List.of(Harm.GARBLED));
+    @ParameterizedTest
+    @CsvSource({"ENCRYPTED, ibid_format|ibid_encryption|.*journal.*", "ROCKSDB, .*journal.*"})
+    void a_few_files(SweptShop.Store store, String pattern) throws IOException {
+        sweep(new SweptShop(root, store, true), pattern, List.of(Harm.GARBLED, Harm.OLDER));
     }
 
     private static void sweep(SweptShop shop, String pattern, List<Harm> harms) throws IOException {
@@ -68,8 +67,6 @@ class FileSweepTest {
                                 .isFalse();
                     } catch (RuntimeException | AssertionError e) {
                         failures.add(name + " " + harm + ": " + e);
-                        System.out.println(
-                                "XX " + name + " " + harm + ": " + e.toString().replace('\n', ' '));
                     }
                 }
             }

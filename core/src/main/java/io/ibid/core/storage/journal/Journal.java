@@ -54,6 +54,11 @@ public final class Journal implements AutoCloseable {
             return false;
         }
 
+        /** The position at which the noted files were begun, so that they must reach beyond it; negative if that is not known. */
+        default long begin() {
+            return -1;
+        }
+
         /** Records durably that a file has this length. Costs nothing when that is known already. */
         void note(String file, long length) throws IOException;
 
@@ -142,6 +147,7 @@ public final class Journal implements AutoCloseable {
         JournalRecovery recovery = JournalRecovery.read(
                 folder, home.lengths().noted(), home.lengths().areComplete(), settled);
         recovery.requireWhole();
+        recovery.checkAge(home.lengths().noted().keySet(), home.lengths().begin());
         for (String file : recovery.doubts().keySet()) {
             KeptFiles.keep(folder, file, folder);
         }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * sync; from the first that is missing on, nothing was ever acknowledged. Whether it is so is seen by the blocks behind it: each says
  * which ones were certain to be on disk when it was written. Blocks that hold no needed entry may have any content.
  *
- * <p>Two findings are <i>doubts</i>, which do not prevent the opening: a bad block directly behind the last entry, which is a torn write or
- * a damaged last commit; and a file of another history, which a restore has left.
+ * <p>Three findings are <i>doubts</i>, which do not prevent the opening: a bad block directly behind the last entry, which is a torn write or
+ * a damaged last commit; a file of another history, which a restore has left; and a file that an older version has replaced.
  */
 final class JournalRecovery {
     /** A torn write spoils a page at most. */
@@ -155,6 +156,13 @@ final class JournalRecovery {
                     .findFirst()
                     .orElseThrow();
             add(faults, next.file(), damagedAt(Math.max(0, next.at() - (next.first() - missing) * Block.BYTES)));
+        }
+    }
+
+    /** A file is noted only after one of its blocks is durable. So noted files that end where they began are those of an earlier process. */
+    void checkAge(Set<String> noted, long begin) {
+        if (runs.stream().allMatch(run -> run.behind() * Block.CONTENT_BYTES <= begin) && begin >= 0) {
+            noted.forEach(file -> add(doubts, file, "is blank or an older version, and lacks its commits"));
         }
     }
 

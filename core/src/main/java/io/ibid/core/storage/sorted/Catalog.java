@@ -113,6 +113,13 @@ final class Catalog implements Journal.Home, Journal.Lengths {
         return manifest.journalLengths();
     }
 
+    /** Known until the first flush of a process, which moves the position on. */
+    @Override
+    public long begin() {
+        LogPosition flushed = manifest.flushed();
+        return flushed.entries() == 0 ? flushed.offset() : -1;
+    }
+
     @Override
     public boolean areComplete() {
         return true;

@@ -58,7 +58,7 @@ public final class Salvage {
         this.work = folder.resolve(WORK);
     }
 
-    /** @throws IbidException as {@link Inspection#run}, but {@code store/corrupt} only for the device key and for a store that is gone */
+    /** @throws IbidException as {@link Inspection#run}, but not {@code store/corrupt} */
     public static Outcome run(DatabaseOptions options) {
         Path folder = Objects.requireNonNull(options.directory());
         try (DatabaseDirectory.Lock lock = DatabaseDirectory.lock(options)) {
@@ -77,7 +77,8 @@ public final class Salvage {
     }
 
     private Outcome replaceStore(StoreIdentity identity) throws IOException {
-        requireStore();
+        undoIfInterrupted(folder);
+        FileTree.create(store); // one that is gone is reported as a loss
         FileTree.delete(work);
         Path kept = folder.resolve(KEPT_PREFIX + (lastKeptNumber(folder) + 1));
         FileTree.create(kept);
@@ -106,15 +107,6 @@ public final class Salvage {
             if (Files.exists(moved)) {
                 DurableFile.move(moved, folder.resolve(STORE));
             }
-        }
-    }
-
-    private void requireStore() throws IOException {
-        undoIfInterrupted(folder);
-        if (!Files.isDirectory(store)) {
-            throw new IbidException(
-                    ErrorCode.STORE_CORRUPT,
-                    "Cannot salvage " + folder + ": " + STORE + " is missing; restore it from a backup");
         }
     }
 

@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The marker and the wrapped data key, damaged. */
+@Tag("slow")
 class SmallFilesTest {
     @TempDir
     private Path root;
@@ -88,6 +90,19 @@ class SmallFilesTest {
                 .hasMessageContaining("holds the database \"shop\", not \"other\"");
         assertWhole(options);
         assertThat(marker()).hasBinaryContent(intact);
+    }
+
+    @ParameterizedTest
+    @EnumSource(FolderKind.class)
+    void the_remedy_for_a_missing_store_works(FolderKind kind) {
+        DatabaseOptions options = kind.options(folder());
+        create(options);
+        FileTree.delete(folder().resolve(DatabaseDirectory.STORE));
+        assertThatThrownBy(() -> OpenDatabase.open(options))
+                .hasMessageEndingWith("ibid check --salvage --data " + folder());
+        assertThat(Salvage.run(options).losses()).isNotEmpty();
+        create(options);
+        assertWhole(options);
     }
 
     @Test
