@@ -21,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -350,9 +351,18 @@ class DittoAttachmentTest {
         Ditto[] peers = pair();
         peers[1].sync.start();
         byte[] bytes = bytes(400_000);
-        try (DittoAttachment intact = peers[0].store.newAttachment(new ByteArrayInputStream(bytes));
-                DittoAttachment photo = peers[1].store.newAttachment(new ByteArrayInputStream(bytes))) {
-            peers[0].store.execute("INSERT INTO photos DOCUMENTS (:p)", Map.of("p", Map.of("image", intact)));
+        try (DittoAttachment photo = peers[0].store.newAttachment(new ByteArrayInputStream(bytes))) {
+            peers[0].store.execute("INSERT INTO photos DOCUMENTS (:p)", Map.of("p", Map.of("image", photo)));
+            Callable<byte[]> fetch = () -> {
+                var result = peers[1].getStore()
+                        .fetchAttachment(photo.getToken())
+                        .toCompletableFuture()
+                        .get(Wait.LIMIT.toSeconds(), TimeUnit.SECONDS);
+                try (DittoAttachment fetched = ((DittoAttachmentFetchResult.Completed) result).getAttachment()) {
+                    return fetched.getData();
+                }
+            };
+            assertThat(fetch.call()).isEqualTo(bytes);
             Path file = directory.resolve("second/ditto_attachments").resolve(photo.getId());
             if (isGone) {
                 Files.delete(file);
@@ -362,11 +372,7 @@ class DittoAttachmentTest {
                 damaged[1_000] ^= 1;
                 Files.write(file, damaged);
             }
-            peers[1].getStore()
-                    .fetchAttachment(photo.getToken())
-                    .toCompletableFuture()
-                    .get(Wait.LIMIT.toSeconds(), TimeUnit.SECONDS);
-            assertThat(photo.getData()).isEqualTo(bytes);
+            assertThat(fetch.call()).isEqualTo(bytes);
             try (DittoQueryResult losses = peers[1].store.execute("SELECT attachment_id FROM system:losses")) {
                 assertThat(losses.getItems())
                         .singleElement()

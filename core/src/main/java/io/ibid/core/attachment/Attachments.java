@@ -211,6 +211,7 @@ public final class Attachments implements SideChannel {
         }
         pins.add(id);
         collector.onAdded(id);
+        fileChecks.trust(id);
         if (known != null && isServer) {
             writer.submit(head -> head.beside(List.of(newGrace(id))), decided -> added(id, decided, done));
             return;

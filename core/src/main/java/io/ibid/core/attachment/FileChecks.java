@@ -47,15 +47,19 @@ final class FileChecks {
                 .run(
                         () -> read(content),
                         failure -> env.timers().after(0, () -> {
-                            if (checked.size() == REMEMBERED) {
-                                checked.remove(checked.iterator().next());
-                            }
-                            checked.add(content.id());
+                            trust(content.id());
                             release.run();
                             if (waiting.remove(fetch)) {
                                 next.run();
                             }
                         }));
+    }
+
+    /** The file needs no check, because it was just read or written. */
+    void trust(AttachmentId id) {
+        if (checked.add(id) && checked.size() > REMEMBERED) {
+            checked.remove(checked.iterator().next());
+        }
     }
 
     private static void read(Content content) {
