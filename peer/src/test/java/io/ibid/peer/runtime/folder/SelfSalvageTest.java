@@ -15,6 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -152,6 +156,41 @@ class SelfSalvageTest {
             assertThat(till.run("SELECT _id FROM orders WHERE state = 'paid'")).hasSize(60);
             assertThat(till.run("SELECT * FROM system:losses WHERE collection = 'orders'"))
                     .hasSizeBetween(1, BLOCK_ORDERS_MAX);
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void writers_and_readers_of_a_large_store_outlast_its_salvage() throws Exception {
+        Folders.fill(till.device, "c", 30_000, 400);
+        till.device.close();
+        spoilMiddleOfLargestTable(2);
+        till.open();
+        AtomicBoolean isSalvaged = new AtomicBoolean();
+        try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
+            Future<Integer> written = threads.submit(() -> {
+                int orders = 0;
+                for (; !isSalvaged.get(); orders++) {
+                    till.order(orders, orders + 1);
+                }
+                return orders;
+            });
+            Future<?> read = threads.submit(() -> {
+                while (!isSalvaged.get()) {
+                    till.run("SELECT * FROM orders LIMIT 10");
+                }
+            });
+            try {
+                int documents = till.run("SELECT body FROM c").size();
+                assertThat(till.run("SELECT * FROM system:losses WHERE collection = 'c'"))
+                        .isNotEmpty()
+                        .hasSize(30_000 - documents);
+            } finally {
+                isSalvaged.set(true);
+            }
+            read.get();
+            int orders = written.get();
+            assertThat(till.run(Till.ORDERS)).hasSize(orders);
         }
     }
 
