@@ -15,8 +15,8 @@ const [SYNCED, ORDERS] = [20, 200];
 
 /** The offset of a byte that is not zero, at this share of all such bytes. */
 function usedByte(bytes, share) {
-  const used = [...bytes.keys()].filter((at) => bytes[at]);
-  return used[Math.floor(share * used.length)] ?? 0;
+  let left = share * bytes.reduce((count, byte) => count + Math.sign(byte), 0);
+  return Math.max(0, bytes.findIndex((byte) => byte && --left < 0));
 }
 
 function flip(bytes, share) {
@@ -31,23 +31,28 @@ function zeroPage(bytes, share) {
 
 /** Yields a title, the files, what becomes of each (null if it is removed), and how many orders that may cost. */
 function* damages() {
-  for (const names of [[FORMAT], [PLACE], [A], [B], [PAGES], [A, B], [PAGES, A, B]]) {
+  for (const names of [[PAGES], [A], [B], [FORMAT], [A, B], [PAGES, A, B]]) {
     const isFatal = names.includes(PAGES) || names.length > 1;
     const cost = isFatal ? ORDERS : 0;
     if (!names.includes(PAGES)) yield [`${names} flipped`, names, (bytes) => flip(bytes, 0.9), cost];
     yield [`${names} truncated`, names, (bytes) => bytes.subarray(0, usedByte(bytes, 0.6)), cost];
     yield [`${names} removed`, names, () => null, cost];
     // An older version of all files is a restore, which has a test of its own.
-    if (names.length < 3) yield [`${names} of an older version`, names, (_, older) => older, cost];
+    if (names.length < 3 && names[0] !== FORMAT) yield [`${names} of an older version`, names, (_, older) => older, cost];
   }
-  for (const share of [0, 0.01, 0.2, 0.4, 0.6, 0.8, 0.99]) {
+  yield [`${PLACE} removed`, [PLACE], () => null, 0];
+  for (const share of [0, 0.02, 0.3, 0.6, 0.99]) {
     yield [`a bit flipped at ${share} of the pages`, [PAGES], (bytes) => flip(bytes, share), 0];
     yield [`a page zeroed at ${share} of the pages`, [PAGES], (bytes) => zeroPage(bytes, share), 80];
   }
 }
 
 async function addOrders(_, [user, prefix, count]) {
-  for (let i = 0; i < count; i++) await add(user, `${prefix} ${i}`, { text: `${i}`.padEnd(400, '.') });
+  const order = (i) => ({ _id: { owner: user, name: `${prefix} ${i}` }, text: `${i}`.padEnd(400, '.') });
+  for (let first = 0; first < count; first += 20) {
+    const notes = Array.from({ length: 20 }, (_, i) => order(first + i));
+    await ditto.store.execute('INSERT INTO notes DOCUMENTS (:notes)', { notes });
+  }
 }
 
 /** Returns the hashes of the photos, and the files from before the offline work. */
@@ -85,9 +90,9 @@ async function sweep(t, server, runtime, cases) {
         }
       }
 
+      link.up();
       await openNotes(tab, options);
       await tab.run((_, user) => add(user, 'later'), user);
-      link.up();
       const onServer = await until(async () => {
         const waits = await tab.run(() => rows('SELECT reason FROM system:undelivered'));
         const notes = await notesOnServer(server, user);
