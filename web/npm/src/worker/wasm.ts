@@ -47,7 +47,14 @@ export interface HostParts {
 /** In the order of `Calls.Kind`. */
 const KINDS = ['reply', 'error', 'event'] as const;
 
-export async function openEngine(start: Start, parts: HostParts): Promise<Engine> {
+/** An engine that meets damage while it starts salvages the store, and leaves the opening to another. */
+export function openEngine(start: Start, parts: HostParts): Promise<Engine> {
+  return startEngine(start, parts).catch((thrown) =>
+    thrown?.code === 'store/corrupt' ? startEngine(start, parts) : Promise.reject(thrown),
+  );
+}
+
+async function startEngine(start: Start, parts: HostParts): Promise<Engine> {
   const options = decode<OpenOptions>(start.options);
   const [loaded, opened] = await Promise.allSettled([instantiate(start.wasm), parts.openDisk(options.directory)]);
   const disk = unwrap(opened);

@@ -8,6 +8,7 @@ import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryBudget;
 import io.ibid.core.settings.Parameters;
+import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.value.Value;
 import io.ibid.peer.runtime.folder.DatabaseConfigs;
 import io.ibid.peer.runtime.sync.ConnectionGate;
@@ -55,35 +56,40 @@ public final class Engine {
         byte[] encryptionKey = options.get("encryptionKey") instanceof Value.Binary key ? key.bytes() : null;
         this.folder = new DatabaseFolder(files, crypto, databaseId, encryptionKey, loop, new MemoryBudget(HEAP_BYTES));
 
-        ConnectionGate gate = new ConnectionGate(this::dial, loop, loop);
-        new ConnectionRequests(loop, gate).register(calls);
-        Env env = new Env(
-                loop,
-                loop,
-                loop,
-                loop,
-                loop,
-                loop.fsyncs(files::confirmExistence),
-                gate,
-                folder.deviceKey(),
-                folder.blobs(),
-                folder.durable(),
-                folder.scratch(),
-                folder.memory());
-        this.database = new Database(env, DatabaseConfigs.of(folder.identity(), parameters, false, false));
-        folder.watch(database);
-        folder.register(calls);
-        this.store = new StoreCalls(database, loop);
-        store.register(calls);
-        SyncCalls.Device signer = new SyncCalls.Device(
-                folder.deviceKey().peerKey(), folder.deviceKey()::signInDer, folder.logins(), folder.lastLogout());
-        this.sync = new SyncCalls(loop, network, database, signer, server);
-        sync.register(calls);
-        Value.Struct machine = options.get("machine") instanceof Value.Struct given ? given : Value.Struct.EMPTY;
-        SyncState syncState = new ServerOnlySync(database, sync::isStarted, sync::hasCredential);
-        new DeviceCalls(store.runner(), loop, folder, syncState, log, machine).register(calls);
-        loop.onFailure(this::stopWrites);
-        loop.execute(database.indexing()::resume);
+        try {
+            ConnectionGate gate = new ConnectionGate(this::dial, loop, loop);
+            new ConnectionRequests(loop, gate).register(calls);
+            Env env = new Env(
+                    loop,
+                    loop,
+                    loop,
+                    loop,
+                    loop,
+                    loop.fsyncs(files::confirmExistence),
+                    gate,
+                    folder.deviceKey(),
+                    folder.blobs(),
+                    folder.durable(),
+                    folder.scratch(),
+                    folder.memory());
+            this.database = new Database(env, DatabaseConfigs.of(folder.identity(), parameters, false, false));
+            folder.watch(database);
+            folder.register(calls);
+            this.store = new StoreCalls(database, loop);
+            store.register(calls);
+            SyncCalls.Device signer = new SyncCalls.Device(
+                    folder.deviceKey().peerKey(), folder.deviceKey()::signInDer, folder.logins(), folder.lastLogout());
+            this.sync = new SyncCalls(loop, network, database, signer, server);
+            sync.register(calls);
+            Value.Struct machine = options.get("machine") instanceof Value.Struct given ? given : Value.Struct.EMPTY;
+            SyncState syncState = new ServerOnlySync(database, sync::isStarted, sync::hasCredential);
+            new DeviceCalls(store.runner(), loop, folder, syncState, log, machine).register(calls);
+            loop.onFailure(this::stopWrites);
+            loop.execute(database.indexing()::resume);
+        } catch (DamagedFileException damage) {
+            folder.salvage(); // the worker then starts another engine
+            throw damage;
+        }
     }
 
     private void dial(String address, Links.Dialler dialler) {

@@ -105,6 +105,11 @@ public final class DatabaseFolder implements AutoCloseable {
         });
     }
 
+    /** For a database that has met damage while it was opening. */
+    public void salvage() {
+        store.salvaging.salvage(0);
+    }
+
     public Storage durable() {
         return durable;
     }

@@ -64,6 +64,26 @@ final class CallOrder {
         }
     }
 
+    /** Whether the client has at most one call that has started and not finished. */
+    boolean runsAtMostOne(String name) {
+        Client client = clients.get(name);
+        return client == null || client.running <= 1;
+    }
+
+    /** Makes the client's further calls wait, until the result is run. */
+    Runnable hold(String name) {
+        Client client = clients.computeIfAbsent(name, absent -> new Client());
+        client.running++;
+        client.isExclusive = true;
+        return () -> finish(name, client);
+    }
+
+    private void finish(String name, Client client) {
+        if (--client.running == 0) {
+            loop.execute(() -> advance(name));
+        }
+    }
+
     boolean hasCalls(String client) {
         return clients.containsKey(client);
     }
@@ -100,11 +120,7 @@ final class CallOrder {
             Queued next = client.waiting.remove();
             client.running++;
             client.isExclusive = next.access() == Access.EXCLUSIVE;
-            start(next, () -> {
-                if (--client.running == 0) {
-                    loop.execute(() -> advance(name));
-                }
-            });
+            start(next, () -> finish(name, client));
         }
         if (client.running == 0) {
             clients.remove(name);

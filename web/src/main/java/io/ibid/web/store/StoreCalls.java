@@ -22,6 +22,7 @@ import io.ibid.web.engine.Loop;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** The calls of {@code ditto.store}. Runs single statements, and passes transactions and observers on. */
@@ -32,6 +33,7 @@ public final class StoreCalls {
     private final StatementWarnings warnings = new StatementWarnings();
     private final PagePings pings = new PagePings();
     private final CallOrder order;
+    private final SalvageRetries retries;
     private final Writes writes;
     private final SharedSettings settings;
     private final Transactions transactions;
@@ -44,6 +46,7 @@ public final class StoreCalls {
         Rights rights = new Rights(false, false);
         this.runner = new StatementRunner(database, rights, (text, preparation) -> preparation.get(), null);
         this.order = new CallOrder(loop);
+        this.retries = new SalvageRetries(database.damageWatch(), loop, order);
         this.writes = new Writes(database, loop);
         this.settings = new SharedSettings(database, loop);
         this.transactions = new Transactions(runner, loop, writes, order, warnings, pings);
@@ -80,9 +83,9 @@ public final class StoreCalls {
     }
 
     private void execute(Call call) {
-        StatementRun run = runner.begin(call.text("query"), Arguments.of(call), ExecuteOptions.STANDARD);
+        StatementRun run = begin(call);
         switch (run.kind().needs()) {
-            case SOURCE -> order.read(call, () -> answer(call, run, () -> run.read(() -> {})));
+            case SOURCE -> order.read(call, () -> select(call, run));
             case TARGET -> mutate(call, run);
             case SCHEMA, ADVISED_SCHEMA -> changeIndexes(call, run);
             // A parameter is in force at once, so that no later call escapes it, such as the start of sync.
@@ -91,18 +94,40 @@ public final class StoreCalls {
         }
     }
 
+    private StatementRun begin(Call call) {
+        return runner.begin(call.text("query"), Arguments.of(call), ExecuteOptions.STANDARD);
+    }
+
+    private void select(Call call, StatementRun run) {
+        answer(
+                call,
+                run,
+                () -> run.read(() -> {}),
+                failure -> retries.schedule(call, failure, ended -> {
+                    StatementRun again = begin(call);
+                    answer(call, again, () -> again.read(() -> {}));
+                    ended.run();
+                }));
+    }
+
     public static Value.Struct refuseSupportBundle(Value.Struct metadata) {
         throw new IbidException(ErrorCode.QUERY_UNSUPPORTED, "The JavaScript SDK makes no support bundles");
     }
 
     private void answer(Call call, StatementRun run, Supplier<Execution> execute) {
+        answer(call, run, execute, failure -> false);
+    }
+
+    private void answer(Call call, StatementRun run, Supplier<Execution> execute, Predicate<Throwable> isRepeated) {
         try (Execution execution = execute.get()) {
             List<ResultRow> rows = execution.rest();
             warnings.tell(call.text("query"), execution.warnings());
             call.reply(Replies.stream(call, rows));
         } catch (RuntimeException | Error e) {
             run.fail(e);
-            call.fail(e);
+            if (!isRepeated.test(e)) {
+                call.fail(e);
+            }
         }
     }
 
@@ -127,6 +152,17 @@ public final class StoreCalls {
 
     private void mutate(Call call, StatementRun run) {
         BooleanSupplier isRejected = transactions.guardNesting(call);
+        Predicate<Throwable> isRepeated = failure ->
+                retries.schedule(call, failure, ended -> write(call, begin(call), isRejected, again -> false, ended));
+        order.submit(call, CallOrder.Access.WRITE, finished -> write(call, run, isRejected, isRepeated, finished));
+    }
+
+    private void write(
+            Call call,
+            StatementRun run,
+            BooleanSupplier isRejected,
+            Predicate<Throwable> isRepeated,
+            Runnable finished) {
         Function<Head, Writes.Prepared> decide = head -> {
             if (isRejected.getAsBoolean()) {
                 throw TransactionScope.nestedWrite();
@@ -138,17 +174,14 @@ public final class StoreCalls {
                 return new Writes.Prepared(transaction.seal(), reply);
             }
         };
-        order.submit(
-                call,
-                CallOrder.Access.WRITE,
-                finished -> writes.submit(call, decide, failure -> {
-                    if (failure == null) {
-                        run.finish();
-                    } else {
-                        run.fail(failure);
-                    }
-                    finished.run();
-                }));
+        writes.submit(call, decide, isRepeated, failure -> {
+            if (failure == null) {
+                run.finish();
+            } else {
+                run.fail(failure);
+            }
+            finished.run();
+        });
     }
 
     private void changeIndexes(Call call, StatementRun run) {

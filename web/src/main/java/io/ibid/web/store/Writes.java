@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
@@ -49,13 +50,22 @@ final class Writes {
      * @param ended gets the failure, or null
      */
     void submit(Call call, Function<Head, Prepared> decide, Consumer<@Nullable Throwable> ended) {
+        submit(call, decide, failure -> false, ended);
+    }
+
+    /** @param isRepeated is asked if {@code decide} has thrown. If it agrees, the call gets neither an answer nor a receipt */
+    void submit(
+            Call call,
+            Function<Head, Prepared> decide,
+            Predicate<Throwable> isRepeated,
+            Consumer<@Nullable Throwable> ended) {
         Value.Struct earlier = receipts().find(call);
         if (earlier != null && isDurable(Receipts.commitOf(earlier))) {
             // This needs no lock, which a database with a failed disk would refuse.
             Replies.send(call, earlier);
             ended.accept(null);
         } else {
-            writeOf(call, decide, ended).submit();
+            writeOf(new Attempt(call, decide, isRepeated, ended)).submit();
         }
     }
 
@@ -67,8 +77,11 @@ final class Writes {
 
     /** The write of a call, which has not asked for the lock. */
     LoopWrite writeOf(Call call, Function<Head, Prepared> decide, Consumer<@Nullable Throwable> ended) {
-        dropSettled(call);
-        Attempt attempt = new Attempt(call, decide, ended);
+        return writeOf(new Attempt(call, decide, failure -> false, ended));
+    }
+
+    private LoopWrite writeOf(Attempt attempt) {
+        dropSettled(attempt.call);
         return new LoopWrite(database.writer(), loop, attempt::decide, attempt.saving::onPerformed, attempt::onDone);
     }
 
@@ -139,13 +152,19 @@ final class Writes {
     private final class Attempt {
         private final Call call;
         private final Function<Head, Prepared> decide;
+        private final Predicate<Throwable> isRepeated;
         private final Consumer<@Nullable Throwable> ended;
         private final Saving saving = new Saving();
         private Value.@Nullable Struct reply;
         private boolean hasRun;
 
-        Attempt(Call call, Function<Head, Prepared> decide, Consumer<@Nullable Throwable> ended) {
+        Attempt(
+                Call call,
+                Function<Head, Prepared> decide,
+                Predicate<Throwable> isRepeated,
+                Consumer<@Nullable Throwable> ended) {
             this.call = call;
+            this.isRepeated = isRepeated;
             this.decide = decide;
             this.ended = ended;
         }
@@ -170,10 +189,12 @@ final class Writes {
 
         void onDone(Decided decided) {
             if (decided instanceof Decided.Failed(Throwable cause)) {
-                if (hasRun || receipts().find(call) == null) {
-                    receipts().put(call, Replies.of(cause));
+                if (reply != null || !isRepeated.test(cause)) {
+                    if (hasRun || receipts().find(call) == null) {
+                        receipts().put(call, Replies.of(cause));
+                    }
+                    call.fail(cause);
                 }
-                call.fail(cause);
                 ended.accept(cause);
             } else {
                 Replies.send(call, Objects.requireNonNull(reply));

@@ -232,15 +232,15 @@ class VolumeDamageTest {
         assertThat(lost.contains("order 7 ")).isFalse();
     }
 
-    @Test
-    void aRunningEngineSalvagesWhatItMeets() {
+    @ParameterizedTest
+    @ValueSource(strings = {"SELECT * FROM orders", "UPDATE orders SET paid = true"})
+    void aStatementThatMeetsDamageIsRepeatedAfterTheSalvage(String statement) {
         addOrders(0, ORDERS);
         try (TestEngine engine = new TestEngine(options, files)) {
             byte[] bytes = files.file(HostFiles.PAGES).cached;
             int at = new String(bytes, ISO_8859_1).indexOf("order 100 ");
             Arrays.fill(bytes, at, at + 8, (byte) 0);
-            assertThatThrownBy(() -> execute(engine, "SELECT * FROM orders")).hasMessageContaining("damaged");
-            engine.host.advance(1_000);
+            execute(engine, statement);
             execute(engine, "INSERT INTO later DOCUMENTS ({})");
             assertThat(countOrders(engine)).isBetween(ORDERS - 16, ORDERS - 1);
             assertThat(engine.engine.database().losses().rows()).isNotEmpty();
