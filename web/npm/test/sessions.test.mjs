@@ -96,7 +96,7 @@ test('each successor of a silent leader gets more time, until the request fails'
       return { post: ignore, terminate: ignore };
     },
   };
-  const client = new Client(platform, { directory: 'shop' });
+  const client = new Client(platform, { directory: 'shop' }, Promise.resolve());
   await assert.rejects(client.request('store.execute'), /no tab for 90 s.*once or not at all/);
   await client.close();
   assert.deepEqual(limits, [10, 30, 90]);

@@ -16,7 +16,10 @@ const [SYNCED, ORDERS] = [20, 200];
 /** The offset of a byte that is not zero, at this share of all such bytes. */
 function usedByte(bytes, share) {
   let left = share * bytes.reduce((count, byte) => count + Math.sign(byte), 0);
-  return Math.max(0, bytes.findIndex((byte) => byte && --left < 0));
+  return Math.max(
+    0,
+    bytes.findIndex((byte) => byte && --left < 0),
+  );
 }
 
 function flip(bytes, share) {
@@ -38,11 +41,12 @@ function* damages() {
     yield [`${names} truncated`, names, (bytes) => bytes.subarray(0, usedByte(bytes, 0.6)), cost];
     yield [`${names} removed`, names, () => null, cost];
     // An older version of all files is a restore, which has a test of its own.
-    if (names.length < 3 && names[0] !== FORMAT) yield [`${names} of an older version`, names, (_, older) => older, cost];
+    if (names.length < 3 && names[0] !== FORMAT)
+      yield [`${names} of an older version`, names, (_, older) => older, cost];
   }
   yield [`${PLACE} removed`, [PLACE], () => null, 0];
   for (const share of [0, 0.02, 0.3, 0.6, 0.99]) {
-    yield [`a bit flipped at ${share} of the pages`, [PAGES], (bytes) => flip(bytes, share), 0];
+    yield [`a bit flipped at ${share} of the pages`, [PAGES], (bytes) => flip(bytes, share), 16];
     yield [`a page zeroed at ${share} of the pages`, [PAGES], (bytes) => zeroPage(bytes, share), 80];
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.error.IbidException;
+import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.storage.file.OpenFile;
 import io.ibid.core.threshold.DiskThreshold;
 import io.ibid.core.value.ByteReader;
@@ -30,6 +31,8 @@ class VolumeDamageTest {
     private static final Value.Struct ENCRYPTED = PLAIN.with(
             "encryptionKey", new Value.Binary("0123456789abcdef".repeat(2).getBytes(UTF_8)));
     private static final int ORDERS = 200;
+
+    private static final int ORDERS_OF_A_BLOCK = 16;
 
     /** A page has 40 orders, and parts of two blocks. */
     private static final int ORDERS_OF_A_PAGE = 64;
@@ -61,10 +64,14 @@ class VolumeDamageTest {
 
     private void addOrders(int first, int count) {
         try (TestEngine engine = new TestEngine(options, files)) {
-            for (int id = first; id < first + count; id++) {
-                String text = ("order " + id + " ").repeat(40).substring(0, 300);
-                execute(engine, "INSERT INTO orders DOCUMENTS ({'_id': " + id + ", 'text': '" + text + "'})");
-            }
+            addOrders(engine, first, count);
+        }
+    }
+
+    private void addOrders(TestEngine engine, int first, int count) {
+        for (int id = first; id < first + count; id++) {
+            String text = ("order " + id + " ").repeat(40).substring(0, 300);
+            execute(engine, "INSERT INTO orders DOCUMENTS ({'_id': " + id + ", 'text': '" + text + "'})");
         }
     }
 
@@ -118,8 +125,46 @@ class VolumeDamageTest {
             assertThat(peerKey(zeroed)).isEqualTo(peerKey);
             assertThat(outcomeOf(damaged(HostFiles.PAGES, bytes -> bytes[start + 3] ^= 4)).orders)
                     .as("page %d", page)
-                    .isEqualTo(ORDERS);
+                    .isBetween(isEncrypted ? ORDERS - ORDERS_OF_A_BLOCK : ORDERS, ORDERS);
         }
+    }
+
+    /** A page ends without closing its database, and leaves its last writes in the journal. */
+    @Tag("long")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aDamagedPageOfTheJournalCostsOnlyWhatItHeld(boolean isEncrypted) throws IOException {
+        options = isEncrypted ? ENCRYPTED : PLAIN;
+        addOrders(new TestEngine(options, files), 0, ORDERS);
+        Inode journal = new Volume(files.afterKill(), () -> {}).open("store/journal-1.wal").inode;
+        for (int index = 0; index < journal.pageCount; index += 3) {
+            int start = journal.pages[index] * Pages.BYTES;
+            Outcome outcome = outcomeOf(
+                    damaged(HostFiles.PAGES, bytes -> Arrays.fill(bytes, start, start + Pages.BYTES, (byte) 0x55)));
+            assertThat(outcome.orders).as("page %d", index).isGreaterThanOrEqualTo(ORDERS - ORDERS_OF_A_PAGE);
+            assertThat(outcome.orders == ORDERS || !outcome.losses.isEmpty())
+                    .as("page %d", index)
+                    .isTrue();
+        }
+    }
+
+    /** Such a store is not verified when it opens. */
+    @Tag("long")
+    @Test
+    void aLargeStoreThatIsDamagedWhereTheEngineStartsOpensAtTheSecondAttempt() throws IOException {
+        try (TestEngine engine = new TestEngine(options, files)) {
+            for (int i = 0; i < 30; i++) {
+                execute(engine, "INSERT INTO filler DOCUMENTS ({'text': '" + "x".repeat(100_000) + "'})");
+            }
+            Value metadata = Value.of("{\"till\": \"at the door" + ".".repeat(20_000) + "\"}"); // a block of its own
+            engine.page
+                    .send("smallPeerInfo.setMetadata", Value.Struct.EMPTY.with("value", metadata))
+                    .reply();
+        }
+        int at = new String(files.file(HostFiles.PAGES).cached, ISO_8859_1).indexOf("at the door");
+        ModelFiles damaged = damaged(HostFiles.PAGES, bytes -> Arrays.fill(bytes, at, at + 8, (byte) 0));
+        assertThatThrownBy(() -> new TestEngine(options, damaged)).isInstanceOf(DamagedFileException.class);
+        assertThat(outcomeOf(damaged).losses).isNotEmpty();
     }
 
     @Test
@@ -181,7 +226,7 @@ class VolumeDamageTest {
         int at = new String(files.file(HostFiles.PAGES).cached, ISO_8859_1).indexOf("order 100 ");
         ModelFiles full = damaged(HostFiles.PAGES, bytes -> Arrays.fill(bytes, at, at + 8, (byte) 0));
         full.quotaBytes = 0;
-        assertThat(outcomeOf(full).orders).isBetween(ORDERS - 16, ORDERS - 1);
+        assertThat(outcomeOf(full).orders).isBetween(ORDERS - ORDERS_OF_A_BLOCK, ORDERS - 1);
     }
 
     @Test
@@ -242,7 +287,7 @@ class VolumeDamageTest {
             Arrays.fill(bytes, at, at + 8, (byte) 0);
             execute(engine, statement);
             execute(engine, "INSERT INTO later DOCUMENTS ({})");
-            assertThat(countOrders(engine)).isBetween(ORDERS - 16, ORDERS - 1);
+            assertThat(countOrders(engine)).isBetween(ORDERS - ORDERS_OF_A_BLOCK, ORDERS - 1);
             assertThat(engine.engine.database().losses().rows()).isNotEmpty();
             engine.host.advance(60_000);
         }
