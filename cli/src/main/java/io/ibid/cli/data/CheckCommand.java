@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -47,8 +46,9 @@ public final class CheckCommand implements Callable<Integer> {
     @Option(
             names = "--database",
             paramLabel = "ID",
+            defaultValue = DataFolder.DATABASE,
             description = "The database id, which is also its folder in DIR. Default: demo.")
-    private @Nullable String database;
+    private String database;
 
     @Mixin
     private FormatOption format = new FormatOption();
@@ -68,7 +68,7 @@ public final class CheckCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        DataFolder.Found found = DataFolder.findAlsoOfApp(data, database);
+        DataFolder.Found found = DataFolder.findAlsoOfApp(data, DataFolder.named(database, spec));
         Path folder = found.folder();
         String databaseId = found.databaseId();
         if (!Files.isDirectory(folder)) {

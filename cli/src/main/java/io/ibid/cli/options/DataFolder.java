@@ -7,6 +7,8 @@ import io.ibid.transfer.message.CommandFailure;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.ParseResult;
 
 /** What {@code --data DIR} names: a data folder with {@code DIR/<database id>}, or the folder of one database, such as an app's. */
 public final class DataFolder {
@@ -21,6 +23,13 @@ public final class DataFolder {
     public static boolean isDatabase(Path folder) {
         return DatabaseDirectory.hasStore(folder)
                 || !DatabaseDirectory.databaseIdOf(folder).isEmpty();
+    }
+
+    /** The value of {@code --database}; null if it is only the default, which yields to the id of a database's own folder. */
+    public static @Nullable String named(String databaseId, CommandSpec command) {
+        ParseResult parsed = command.commandLine().getParseResult();
+        boolean isNamed = !databaseId.equals(DATABASE) || (parsed != null && parsed.hasMatchedOption("--database"));
+        return isNamed ? databaseId : null;
     }
 
     /**

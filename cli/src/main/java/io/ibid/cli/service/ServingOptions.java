@@ -17,7 +17,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that {@code serve} and {@code peer} have in common: where the database lies, and who may ask it over HTTP. */
 final class ServingOptions {
@@ -34,9 +36,13 @@ final class ServingOptions {
     @Option(
             names = "--database",
             paramLabel = "ID",
+            defaultValue = DataFolder.DATABASE,
             description =
                     "The id of the database, which is a folder of that name in DIR. Remote peers must use the same id. Default: demo.")
-    private @Nullable String databaseId;
+    private String databaseId;
+
+    @Spec(Spec.Target.MIXEE)
+    private CommandSpec command;
 
     /** {@code IBID_API_KEY} is left to the client commands: it may hold a key with fewer rights, or that of another server. */
     @Option(
@@ -114,10 +120,10 @@ final class ServingOptions {
 
     /** The database's own folder. */
     Path folder() {
-        return DataFolder.find(data, databaseId).folder();
+        return DataFolder.find(data, DataFolder.named(databaseId, command)).folder();
     }
 
     String databaseId() {
-        return DataFolder.find(data, databaseId).databaseId();
+        return DataFolder.find(data, DataFolder.named(databaseId, command)).databaseId();
     }
 }
