@@ -50,11 +50,11 @@ class DisplacedFolderTest {
     void open() throws IOException {
         folder = root.resolve("shop");
         older = root.resolve("older");
-        database = OpenDatabase.open(kind.options(folder));
+        database = OpenDatabase.openDevice(kind.options(folder));
         insert(1);
         database.close();
         Folders.copy(folder, older);
-        database = OpenDatabase.open(kind.options(folder));
+        database = OpenDatabase.openDevice(kind.options(folder));
         insert(2);
     }
 
