@@ -30,11 +30,8 @@ final class DestroyedWrites {
         return writes.contains(new Write(transaction.id(), key));
     }
 
-    /**
-     * Requires a row of {@code system:losses} that names the document, or that admits a loss of unknown documents. The row must not call the
-     * lost work delivered.
-     */
-    static void requireListed(int peer, Published state, DocumentKey key, Object lost) {
+    /** Whether a row of {@code system:losses} names the document or admits a loss of unknown ones, and does not call the lost work delivered. */
+    static boolean isListed(Published state, DocumentKey key) {
         for (Value.Struct row : LossTable.rows(state.image().snapshot())) {
             Value id = row.get("document_id");
             boolean concerns = id.equals(Value.NULL)
@@ -42,10 +39,9 @@ final class DestroyedWrites {
             boolean isOfDamage = row.get("reason").equals(Value.of(Loss.DAMAGED))
                     || row.get("reason").equals(Value.of(Loss.OMITTED));
             if (concerns && isOfDamage && !LossTable.isDelivered(row)) {
-                return;
+                return true;
             }
         }
-        throw new Violation(
-                "I20", "peer " + peer + " has lost " + lost + " in " + Oracle.name(key) + ", and does not list that");
+        return false;
     }
 }

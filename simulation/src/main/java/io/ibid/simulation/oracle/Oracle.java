@@ -440,12 +440,12 @@ public final class Oracle {
         shown.evicted.clear();
         loseUnshownCopies(peer, state);
         List<Written> fresh = seeAll(peer, state);
-        if (!shown.destroyed.isEmpty()) {
+        if (!shown.mayLack.isEmpty()) {
             // Damage may also have destroyed a part of a commit that no reader has seen.
-            inheritGaps(shown, shown.destroyed);
-            everLost.addAll(shown.destroyed);
+            inheritGaps(shown, shown.mayLack);
+            everLost.addAll(shown.mayLack);
             guarantees.wentBack();
-            shown.destroyed.clear();
+            shown.mayLack.clear();
         }
         state.tokens().keySet().forEach(sender -> inheritGaps(peer, state, sender));
         shown.gaps.openSince(state.commitId()).forEach(key -> closeGapIfBack(shown, key, state.commitId()));
@@ -468,13 +468,19 @@ public final class Oracle {
         if (!peerByStore.containsKey(state.storeId())) {
             forgetStoresOf(peer);
             guarantees.restored(peer);
+            // A salvage drops the resume tokens, which would tell from whom the units came that no reader has seen.
+            truth.keySet().stream()
+                    .filter(key ->
+                            everLost.contains(key) || guarantees.restrictions().hasApplied(key))
+                    .filter(key -> state.commitId() > 0)
+                    .forEach(shown.mayLack::add);
         }
         for (DocumentKey key : truth.keySet()) {
             if (!isDestroyed.test(key)) {
                 continue;
             }
             shown.evicted.merge(key, shown.latest(key), VersionVector::join);
-            shown.destroyed.add(key);
+            shown.mayLack.add(key);
             guarantees.rolledBack(peer, key);
             for (Written transaction : byDocument.getOrDefault(key, List.of())) {
                 if (transaction.origin() == peer && destroyedWrites.addUnlessKept(transaction, key, state)) {
@@ -482,8 +488,12 @@ public final class Oracle {
                     boolean wasVisible = shown.latest(key).covers(transaction.dot(key));
                     if (shares.count("I20", !isRestored)
                             && wasVisible
-                            && !evictedWrites.hasArrived(peer, key, transaction.dot(key))) {
-                        DestroyedWrites.requireListed(peer, state, key, "transaction " + transaction.id());
+                            && !evictedWrites.hasArrived(peer, key, transaction.dot(key))
+                            && !DestroyedWrites.isListed(state, key)) {
+                        throw new Violation(
+                                "I20",
+                                "peer " + peer + " has lost transaction " + transaction.id() + " in " + name(key)
+                                        + ", and does not list that");
                     }
                 }
             }

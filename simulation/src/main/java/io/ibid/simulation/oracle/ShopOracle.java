@@ -183,22 +183,19 @@ public final class ShopOracle {
     }
 
     /**
-     * A device need not deliver a content whose rows are destroyed, nor a write whose author it can no longer tell. It must list what the server
-     * lacks of those.
+     * A device need not deliver a content whose rows are destroyed, nor a write whose author it can no longer tell, once it lists a loss. Until
+     * then the damage may be corrected, or not met yet.
      */
     public void damaged(int device, Published state, Destruction destruction) {
         for (Write write : writes) {
-            if (write.device() == device && destruction.coversUsers()) {
-                if (isOwed(write) && !hasReached(SERVER, write)) {
-                    DestroyedWrites.requireListed(device, state, write.key, "the author of " + write);
-                }
+            if (write.device() != device || !DestroyedWrites.isListed(state, write.key)) {
+                continue;
+            }
+            if (destruction.coversUsers()) {
                 write.isGivenUp = true;
                 write.wasPermitted = true;
             }
-            if (write.device() == device && write.content != null && destruction.covers(write.content)) {
-                if (isOwed(write) && peers.get(SERVER).process() != null && lacksContent(write)) {
-                    DestroyedWrites.requireListed(device, state, write.key, write.content);
-                }
+            if (write.content != null && destruction.covers(write.content)) {
                 write.content = null;
             }
         }

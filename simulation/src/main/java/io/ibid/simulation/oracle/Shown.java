@@ -22,8 +22,8 @@ final class Shown {
     /** The versions whose eviction was decided: a crash may come between their commit and its publication. */
     final TreeMap<DocumentKey, VersionVector> evicted = new TreeMap<>();
 
-    /** The documents that damage has destroyed, until the oracle has seen the state that is left. */
-    final TreeSet<DocumentKey> destroyed = new TreeSet<>();
+    /** The documents that may have a gap after damage, until the oracle has seen the state that is left. */
+    final TreeSet<DocumentKey> mayLack = new TreeSet<>();
 
     /** What all that depends on. */
     final TreeMap<DocumentKey, VersionVector> need = new TreeMap<>();
