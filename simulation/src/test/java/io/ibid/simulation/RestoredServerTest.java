@@ -236,6 +236,19 @@ class RestoredServerTest {
     }
 
     @Test
+    void a_till_that_is_killed_right_after_its_eviction_still_notices_a_silent_rollback() {
+        shop.finishAndEvict("2");
+        shop.till.die(false);
+        shop.fixture.start(shop.till);
+
+        shop.restore(false);
+        shop.connect();
+        shop.lab.run(10_000);
+
+        assertThat(shop.done("2")).isEqualTo("1");
+    }
+
+    @Test
     void a_server_that_has_lost_nothing_gets_nothing_again() {
         shop.finishAndEvict("1", "2");
         shop.server.die(true);

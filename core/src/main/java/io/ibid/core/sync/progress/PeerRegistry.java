@@ -34,6 +34,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The {@link PeerProgress} of every known remote peer, connected or not. Loads, saves and expires them. Loop only. */
@@ -154,6 +155,10 @@ public final class PeerRegistry {
 
     /** A commit may have evicted set-aside documents, or brought refused ones. */
     public void onCommit(Commit commit) {
+        if (commit.evicts()) {
+            // After a crash, only the stored acknowledgement shows that a server has lost what was evicted here.
+            save(byKey.values().stream().filter(PeerProgress::isServer));
+        }
         if (commit.evicts() || commit.origin() != null) {
             forEachWithSetAside(peer -> peer.setSetAside(peer.setAside().after(commit, peer.storeId())));
         }
@@ -312,8 +317,11 @@ public final class PeerRegistry {
     /** Queues the write of all progress that has changed. */
     public void save() {
         isSaveScheduled = false;
-        write(byKey.values().stream()
-                .map(PeerProgress::takeDirtyRow)
+        save(byKey.values().stream());
+    }
+
+    private void save(Stream<PeerProgress> peers) {
+        write(peers.map(PeerProgress::takeDirtyRow)
                 .filter(Objects::nonNull)
                 .map(Acknowledgement::put)
                 .toList());
