@@ -5,6 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ibid.core.memory.MemoryAccount;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.query.SubscriptionQuery;
+import io.ibid.core.storage.SnapshotExpiredException;
+import io.ibid.core.store.record.DocumentKey;
+import io.ibid.core.sync.context.SessionContext;
+import io.ibid.core.sync.session.Interceptor;
+import io.ibid.core.sync.wire.Message;
+import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.Collections;
@@ -29,7 +35,7 @@ class ParsedMessagesTest {
     }
 
     @Test
-    void a_document_arrives_if_its_values_fit_and_otherwise_ends_the_session() {
+    void a_document_arrives_if_its_values_fit_and_is_otherwise_set_aside() {
         insert("fits", 400_000);
         assertThat(Lab.knows(server, "cars", "fits")).isTrue();
         assertThat(lab.errors()).isEmpty();
@@ -40,6 +46,68 @@ class ParsedMessagesTest {
                 .startsWith(
                         "LIMIT CHUNK was rejected: the values in one message need more memory than the limit of 32 MiB");
         assertThat(account(MemoryUse.SYNC_MESSAGES).usedBytes()).isZero();
+
+        insert("later", 300_000);
+        lab.run(60_000);
+        assertThat(Lab.knows(server, "cars", "later")).isTrue();
+        assertThat(List.of(device, server))
+                .allSatisfy(peer -> assertThat(setAside(peer)).containsExactly(Value.of("documentNeedsTooMuchMemory")));
+
+        lab.sent.clear();
+        Lab.process(device).database().sync().stop();
+        Lab.process(device).database().sync().start();
+        lab.run(10_000);
+        assertThat(lab.errors()).noneMatch(error -> error.startsWith("LIMIT"));
+        assertThat(setAside(device)).hasSize(1);
+
+        lab.write(device, transaction -> Lab.set(transaction, "cars", "exceeds", "tags", "few"));
+        lab.run(5_000);
+        assertThat(Lab.field(server, "cars", "exceeds", "tags")).isEqualTo("few");
+        assertThat(setAside(device)).isEmpty();
+    }
+
+    private static List<Value> setAside(SimulatedPeer peer) {
+        return Lab.process(peer).database().sync().systemCollections().stream()
+                .filter(collection -> collection.name().equals("sync_degradations"))
+                .flatMap(collection -> collection.rows().stream())
+                .map(row -> row.get("reason"))
+                .toList();
+    }
+
+    @Test
+    void the_ids_in_a_list_of_documents_count_too() {
+        Value.Array id = new Value.Array(Collections.nCopies(4_000, Value.of("")));
+        List<DocumentKey> documents = Collections.nCopies(120, new DocumentKey("cars", DocumentId.of(id)));
+        Lab.process(device).database().sync().intercept(new Interceptor() {
+            @Override
+            public Message outbound(SessionContext session, Message message) {
+                return message instanceof Message.Cut ? new Message.SetAside(null, documents) : message;
+            }
+        });
+        insert("any", 1);
+
+        assertThat(lab.errors().getFirst()).startsWith("LIMIT SET_ASIDE was rejected");
+    }
+
+    @Test
+    void a_session_whose_snapshot_has_expired_continues_on_a_new_one() {
+        Lab.process(device).database().sync().intercept(new Interceptor() {
+            private boolean hasExpired;
+
+            @Override
+            public Message outbound(SessionContext session, Message message) {
+                if (message instanceof Message.Cut && !hasExpired) {
+                    hasExpired = true;
+                    throw new SnapshotExpiredException("memory");
+                }
+                return message;
+            }
+        });
+        insert("sent", 1);
+        lab.run(5_000); // an unreadable store would make both peers wait for 10 s
+
+        assertThat(lab.errors()).containsOnly("BUSY the snapshot that this session was sending has expired");
+        assertThat(Lab.knows(server, "cars", "sent")).isTrue();
     }
 
     @Test

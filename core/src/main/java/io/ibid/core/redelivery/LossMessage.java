@@ -7,6 +7,7 @@ import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.MalformedException;
+import io.ibid.core.value.ParseBudget;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -16,6 +17,9 @@ sealed interface LossMessage {
     int ASK = 1;
     int MISSING = 2;
     int DOCUMENTS_MAX = 512;
+
+    /** The memory for the parsed ids of one ASK. The largest page of a {@link LossInquiry} needs less than 3 MiB. */
+    int ID_MEMORY_BYTES = 4 << 20;
 
     byte[] encode();
 
@@ -64,13 +68,13 @@ sealed interface LossMessage {
 
     private static Ask readAsk(ByteReader in, int count) {
         List<Delivered> documents = new ArrayList<>();
+        ParseBudget budget = ParseBudget.upTo("an ASK", ID_MEMORY_BYTES);
         for (int i = 0; i < count; i++) {
             String collection = in.text();
             if (!DocumentKey.isUserCollection(collection)) {
                 throw new MalformedException("document " + i + " of an ASK is in no user collection");
             }
-            DocumentKey key =
-                    new DocumentKey(collection, DocumentId.ofBytes(in.bytes(in.varint(DocumentId.BYTES_MAX))));
+            DocumentKey key = new DocumentKey(collection, DocumentId.read(in, in.varint(DocumentId.BYTES_MAX), budget));
             documents.add(new Delivered(key, VersionVector.read(in)));
         }
         return new Ask(documents);

@@ -132,6 +132,10 @@ public final class ParseBudget implements AutoCloseable {
         return bytes >= 1 << 20 ? (bytes >> 20) + " MiB" : (bytes >> 10) + " KiB";
     }
 
+    public long limitBytes() {
+        return limitBytes;
+    }
+
     public long usedBytes() {
         return usedBytes;
     }

@@ -28,6 +28,7 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -132,6 +133,20 @@ final class LoginTest {
             assertThat(summary(server.send("POST", "/_ditto/auth/login", null, login)))
                     .startsWith("401 ")
                     .contains("not issued by this server");
+        }
+    }
+
+    @Test
+    void a_small_body_of_very_many_values_gets_413() throws Exception {
+        try (RealServer server = withWebhook()) {
+            String login = device.request(server, "shops", "ann-token");
+            IntFunction<String> padded =
+                    strings -> "{\"pad\":[" + "\"a\",".repeat(strings) + "0]," + login.substring(1);
+            assertThat(summary(server.send("POST", "/_ditto/auth/login", null, padded.apply(4_000))))
+                    .startsWith("413 ")
+                    .contains("limit of 256 KiB");
+            assertThat(summary(server.send("POST", "/_ditto/auth/login", null, padded.apply(3_000))))
+                    .startsWith("200 ");
         }
     }
 

@@ -335,7 +335,7 @@ public final class Deliveries implements DeliveryStatus {
                 && switch (reason) {
                     case TOO_LARGE, BOUNDS -> true;
                     case PERMISSION -> !isPermitted;
-                    case CLOCK, UNKNOWN -> false;
+                    case CLOCK, MEMORY, UNKNOWN -> false;
                 };
     }
 
@@ -358,7 +358,7 @@ public final class Deliveries implements DeliveryStatus {
     private static boolean stillApplies(SetAsideReason reason, Record record, @Nullable Receipt receipt) {
         return switch (reason) {
             case TOO_LARGE -> isTooLarge(record);
-            case CLOCK, BOUNDS -> receipt == null || record.commit() <= receipt.commit;
+            case CLOCK, BOUNDS, MEMORY -> receipt == null || record.commit() <= receipt.commit;
             case PERMISSION, UNKNOWN -> true;
         };
     }

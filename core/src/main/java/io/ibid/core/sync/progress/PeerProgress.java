@@ -66,6 +66,9 @@ public final class PeerProgress {
     /** The sessions in a row in which we have begun a reconciliation, and got nothing by it. Not stored. */
     private int interruptedReconciliations;
 
+    /** Whether a message of the peer has exceeded one of our limits. Later sessions then announce our memory for an entry. Not stored. */
+    private boolean hasExceededLimit;
+
     /** Null unless a round is due or unfinished. */
     private @Nullable AntiEntropyRound antiEntropy;
 
@@ -296,6 +299,14 @@ public final class PeerProgress {
     }
 
     // ---- documents that do not sync
+
+    public boolean hasExceededLimit() {
+        return hasExceededLimit;
+    }
+
+    public void onLimitExceeded() {
+        hasExceededLimit = true;
+    }
 
     public SetAside setAside() {
         return setAside;

@@ -223,7 +223,9 @@ final class SendStream {
         PlainFields plain = isDigest || !PlainFields.isWantedWhole(base) || buffer.mayBeStaged(key, record.vv())
                 ? null
                 : context.host().recentChanges().plainFields(record, shapes());
-        if (plain != null && EntryBounds.surelyFits(plain, record.sizeBytes())) {
+        if (plain != null
+                && EntryBounds.surelyFits(
+                        plain, record.sizeBytes(), context.session().remoteEntryMemoryBytes())) {
             buffer.append(key, plain, signature);
             onWritten(key);
             return true;
@@ -234,12 +236,14 @@ final class SendStream {
 
     private boolean writeDelta(Record record, Delta delta, boolean isDigest, byte[] signature) {
         DocumentKey key = record.key();
+        int recordBytes = isDigest ? 0 : record.sizeBytes();
         SetAsideReason violation = EntryBounds.violation(
-                key,
-                delta,
-                isDigest ? 0 : record.sizeBytes(),
-                context.remote().supportsLargeVectors(),
-                signature.length);
+                key, delta, recordBytes, context.remote().supportsLargeVectors(), signature.length);
+        if (violation == null
+                && EntryBounds.exceedsMemory(
+                        key, delta, recordBytes, context.session().remoteEntryMemoryBytes())) {
+            violation = SetAsideReason.MEMORY;
+        }
         if (violation != null) {
             context.setAside().addUnsendable(record, violation);
             return false;

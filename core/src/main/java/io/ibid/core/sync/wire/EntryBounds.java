@@ -1,12 +1,15 @@
 package io.ibid.core.sync.wire;
 
 import io.ibid.core.crdt.Delta;
-import io.ibid.core.crdt.Slots;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.store.record.PlainFields;
 import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
+import io.ibid.core.value.ParseBudget;
+import io.ibid.core.value.ParseLimitException;
 import io.ibid.core.value.Path;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the entries that a reader would reject, before anything of them is written to a lane. Stateless. */
@@ -19,6 +22,9 @@ public final class EntryBounds {
 
     /** How many times its stored size a value may take in CBOR. */
     private static final int VALUE_GROWTH = 4;
+
+    /** The most memory that a reader is charged for one byte of an entry. */
+    private static final int MEMORY_PER_BYTE = 80;
 
     private EntryBounds() {}
 
@@ -37,14 +43,14 @@ public final class EntryBounds {
         return isTooLarge(key, delta, recordBytes, signatureBytes) ? SetAsideReason.TOO_LARGE : null;
     }
 
-    /** Whether every reader accepts the document. If that is not certain, {@link #violation} decides on its delta. */
-    public static boolean surelyFits(PlainFields document, int recordBytes) {
+    /** Whether every reader with this memory accepts the document. If that is not certain, the other checks decide on its delta. */
+    public static boolean surelyFits(PlainFields document, int recordBytes, long memoryBytes) {
         long pathChars = document.shape().pathChars();
         long cells = document.dots().length;
         return document.vv().size() <= SyncThreshold.SMALL_VECTOR_ACTORS.value()
                 && cells <= SyncThreshold.SMALL_ENTRY_DOTS.value()
                 && bytesAtMost(pathChars, 3L * document.vv().size() + cells, recordBytes)
-                        <= SyncThreshold.ENTRY_BYTES.value();
+                        <= Math.min(SyncThreshold.ENTRY_BYTES.value(), memoryBytes / MEMORY_PER_BYTE);
     }
 
     private static long bytesAtMost(long pathChars, long items, int recordBytes) {
@@ -58,25 +64,56 @@ public final class EntryBounds {
 
     /** A record stores a key once, but an entry repeats it for each field below it. So the entry can be too large even to encode. */
     private static boolean isTooLarge(DocumentKey key, Delta delta, int recordBytes, int signatureBytes) {
-        Slots slots = delta.slots();
-        long pathChars = 0;
-        long items = 3L * delta.vv().size() + delta.epochs().size();
-        for (int i = 0; i < slots.size(); i++) {
-            pathChars += slots.key(i).path().chars();
-            items += slots.slot(i).size();
-        }
-        for (Path path : delta.epochs().keySet()) {
-            pathChars += path.chars();
-        }
+        long pathChars = pathChars(delta);
+        long items = items(delta);
         if (!SyncThreshold.ENTRY_BYTES.isExceededBy(bytesAtMost(pathChars, items, recordBytes) + signatureBytes)) {
             return false;
         }
         if (SyncThreshold.ENTRY_BYTES.isExceededBy(pathChars)) {
             return true;
         }
-        ByteWriter alone = new ByteWriter();
-        new EntryWriter(new DictionaryWriter(0)).write(alone, key, delta);
         // In a lane's fuller dictionaries each number may take one more byte.
-        return SyncThreshold.ENTRY_BYTES.isExceededBy(alone.size() + 3 * items + signatureBytes);
+        return SyncThreshold.ENTRY_BYTES.isExceededBy(encodeAlone(key, delta).size() + 3 * items + signatureBytes);
+    }
+
+    /** Whether a reader needs more than this memory for the values of a delta that has no {@link #violation}. */
+    public static boolean exceedsMemory(DocumentKey key, Delta delta, int recordBytes, long memoryBytes) {
+        if (memoryBytes == Long.MAX_VALUE
+                || MEMORY_PER_BYTE * bytesAtMost(pathChars(delta), items(delta), recordBytes) <= memoryBytes) {
+            return false;
+        }
+        EntryReader reader = new EntryReader(new DictionaryReader(0, ParseBudget.upTo("the entry", memoryBytes)));
+        try {
+            reader.read(List.of(new ByteReader(encodeAlone(key, delta).toByteArray())));
+            return false;
+        } catch (ParseLimitException exceeded) {
+            return true;
+        }
+    }
+
+    private static ByteWriter encodeAlone(DocumentKey key, Delta delta) {
+        ByteWriter entry = new ByteWriter();
+        new EntryWriter(new DictionaryWriter(0)).write(entry, key, delta);
+        return entry;
+    }
+
+    private static long pathChars(Delta delta) {
+        long chars = 0;
+        for (int i = 0; i < delta.slots().size(); i++) {
+            chars += delta.slots().key(i).path().chars();
+        }
+        for (Path path : delta.epochs().keySet()) {
+            chars += path.chars();
+        }
+        return chars;
+    }
+
+    /** Counts cells, epochs and the entries of three vectors. */
+    private static long items(Delta delta) {
+        long items = 3L * delta.vv().size() + delta.epochs().size();
+        for (int i = 0; i < delta.slots().size(); i++) {
+            items += delta.slots().slot(i).size();
+        }
+        return items;
     }
 }

@@ -38,6 +38,8 @@ public final class FrameReader {
     private long previousRevision;
     private long previousForgetSeen;
 
+    private long entryMemoryBytes = Long.MAX_VALUE;
+
     /** For a HELLO, and for an observer of a session. */
     public FrameReader() {
         this(ParseBudget.unlimited());
@@ -151,6 +153,8 @@ public final class FrameReader {
                 keepaliveFactor = isInBackground ? keepaliveFactor : Math.max(keepaliveFactor, factor);
             } else if (number == MessageType.BACKGROUND && length == 1) {
                 isInBackground = in.u8() != 0;
+            } else if (number == MessageType.ENTRY_MEMORY && length == Long.BYTES) {
+                entryMemoryBytes = Math.max(in.fixed64(), SyncThreshold.ENTRY_BYTES.value());
             } else {
                 in.skip(length);
             }
@@ -167,6 +171,11 @@ public final class FrameReader {
     /** Whether the remote peer has last reported the background profile. */
     public boolean isInBackground() {
         return isInBackground;
+    }
+
+    /** The memory that the values of one entry may take at the remote peer; {@link Long#MAX_VALUE} unless it has announced a limit. */
+    public long entryMemoryBytes() {
+        return entryMemoryBytes;
     }
 
     private Message read(MessageType type) {
@@ -191,8 +200,8 @@ public final class FrameReader {
             case FORGET -> new Message.Forget(unsigned(), documents());
             case CREDIT -> new Message.Credit(in.varint(Limits.LANES - 1), unsigned());
             case MODE -> new Message.Mode(flag());
-            case REFUSED -> SetAsideCodec.readRefused(new ByteReader(in.blob()));
-            case SET_ASIDE -> SetAsideCodec.readSetAside(new ByteReader(in.blob()));
+            case REFUSED -> SetAsideCodec.readRefused(new ByteReader(in.blob()), budget);
+            case SET_ASIDE -> SetAsideCodec.readSetAside(new ByteReader(in.blob()), budget);
             case STAGED -> ReuseCodec.readStaged(new ByteReader(in.blob()));
             case REUSE -> reuse();
             case RENEW -> new Message.Renew(in.blob());

@@ -4,6 +4,7 @@ import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.ParseBudget;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -24,12 +25,12 @@ public final class SetAsideCodec {
         return out.toByteArray();
     }
 
-    static Message.Refused readRefused(ByteReader in) {
+    static Message.Refused readRefused(ByteReader in, ParseBudget budget) {
         long report = in.varint();
         boolean isTruncated = in.varint(1) == 1;
         List<Message.Refusal> documents = new ArrayList<>();
         for (int left = in.count(DOCUMENT_BYTES_MIN); left > 0; left--) {
-            documents.add(new Message.Refusal(readKey(in), SetAsideReason.of(in.u8()), in.fixed64()));
+            documents.add(new Message.Refusal(readKey(in, budget), SetAsideReason.of(in.u8()), in.fixed64()));
         }
         return new Message.Refused(report, isTruncated, documents);
     }
@@ -45,11 +46,11 @@ public final class SetAsideCodec {
         return out.toByteArray();
     }
 
-    static Message.SetAside readSetAside(ByteReader in) {
+    static Message.SetAside readSetAside(ByteReader in, ParseBudget budget) {
         SetAsideReason reason = in.varint(1) == 1 ? SetAsideReason.of(in.u8()) : null;
         List<DocumentKey> documents = new ArrayList<>();
         for (int left = in.count(DOCUMENT_BYTES_MIN); left > 0; left--) {
-            documents.add(readKey(in));
+            documents.add(readKey(in, budget));
         }
         return new Message.SetAside(reason, documents);
     }
@@ -59,6 +60,10 @@ public final class SetAsideCodec {
     }
 
     public static DocumentKey readKey(ByteReader in) {
-        return new DocumentKey(in.text(), DocumentId.ofBytes(in.blob()));
+        return readKey(in, ParseBudget.unlimited());
+    }
+
+    private static DocumentKey readKey(ByteReader in, ParseBudget budget) {
+        return new DocumentKey(in.text(), DocumentId.read(in, in.count(1), budget));
     }
 }

@@ -24,7 +24,12 @@ public enum SetAsideReason {
     BOUNDS(
             "documentTooManyWriters",
             "it has more writers or separate writes than the receiver accepts; upgrade the receiver if it is of an earlier release,"
-                    + " or else delete the document, or evict it by its _id");
+                    + " or else delete the document, or evict it by its _id"),
+
+    MEMORY(
+            "documentNeedsTooMuchMemory",
+            "its values need more memory than the receiver has for one message; give the receiver a larger heap,"
+                    + " shorten the document's largest arrays, or delete it");
 
     private static final SetAsideReason[] BY_CODE = values();
 

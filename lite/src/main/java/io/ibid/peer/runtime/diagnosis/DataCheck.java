@@ -115,7 +115,7 @@ final class DataCheck {
                             neighbour,
                             Cause.WRONG_CLOCK,
                             start + "the time of writing is too far ahead of the receiver's clock.");
-                case TOO_LARGE, BOUNDS, UNKNOWN ->
+                case TOO_LARGE, BOUNDS, MEMORY, UNKNOWN ->
                     about(neighbour, Cause.DOCUMENTS_SET_ASIDE, start + "of a limit (" + reason.label() + ").");
             };
             findings.add(finding.withCollection(collection));
