@@ -11,6 +11,7 @@ import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
+import io.ibid.core.value.Json;
 import io.ibid.core.value.Path;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.PowerCutStorage;
@@ -171,6 +172,31 @@ class RollbackTest extends SessionFixture {
         note(server);
         note(server);
         assertThat(version(server).size()).isEqualTo(2);
+    }
+
+    @Test
+    void two_histories_conflict_but_two_openings_do_not() {
+        connect();
+        open(device);
+        restart(device, server);
+        lab.write(device, t -> Lab.set(t, "cars", "order", "count", "none"));
+        assertThat(conflicts(device)).isEqualTo(Value.MISSING);
+
+        PowerCutStorage backup = device.disk().copy(7);
+        lab.write(device, t -> Lab.set(t, "cars", "order", "state", "paid"));
+        lab.run(1_000);
+        rollBack(device, backup);
+        restart(device);
+        lab.write(device, t -> Lab.set(t, "cars", "order", "state", "void"));
+        restart(device, server);
+        lab.run(SETTLE_MS);
+        assertThat(Json.write(conflicts(server))).contains("paid", "void").doesNotContain("count");
+    }
+
+    private static Value conflicts(SimulatedPeer peer) {
+        try (Published state = Lab.process(peer).database().published()) {
+            return state.record(new DocumentKey("cars", ID)).row().conflicts();
+        }
     }
 
     private void rollBackPaidOrder(SimulatedPeer peer) {

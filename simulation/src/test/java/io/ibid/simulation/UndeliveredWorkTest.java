@@ -279,6 +279,20 @@ class UndeliveredWorkTest {
         assertThat(undelivered()).singleElement().asString().startsWith("a/2 deletion");
     }
 
+    @Test
+    void a_forbidden_draft_that_is_deleted_after_a_restart_holds_nothing_back() {
+        annIsOffline(READ_ONLY);
+        put("a/2", "draft");
+        till.die(false);
+        lab.start(till, List.of(), ALL_PHOTOS);
+        lab.write(till, t -> Lab.delete(t, PHOTOS, "a/2"));
+
+        database().sync().connect(server.address());
+        lab.run(5_000);
+
+        assertAllSynced();
+    }
+
     private void deleteForbiddenDraft(String id) {
         put(id, "draft");
         lab.write(till, t -> Lab.delete(t, PHOTOS, id));

@@ -62,6 +62,11 @@ public record Author(Actor name) {
         return new Actor(actor.high(), actor.low() & ~OPENING_BITS);
     }
 
+    /** Whether the two are actors of one author, in the same opening or in different ones. */
+    public static boolean isSame(Actor one, Actor other) {
+        return new Author(one).owns(other);
+    }
+
     /** This author's actor in one opening of its store. */
     public Actor actor(int opening) {
         return Ablation.ONEACTOR.isOn()

@@ -76,8 +76,7 @@ final class Fork {
             return false;
         }
         if (sent == null && !delta.complete()) {
-            // The floor covers the sender's cells in this slot. If a later one were among them, this cell would be gone
-            // here.
+            // The floor covers the sender's cells in this slot, so a later one would have removed this cell here.
             return !delta.floor().covers(dot);
         }
         long latest = HybridClock.max(

@@ -1,5 +1,6 @@
 package io.ibid.core.store.record;
 
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Document;
 import io.ibid.core.crdt.Node;
 import io.ibid.core.crdt.Sibling;
@@ -20,7 +21,7 @@ final class ConflictList {
     /** An array of {@code {path, values}}, or MISSING when no field has a conflict. */
     static Value of(Record record) {
         if (record.vv().size() < 2) {
-            return Value.MISSING; // a conflict takes two authors
+            return Value.MISSING; // a conflict takes two actors
         }
         ConflictList list = new ConflictList(record);
         list.visit(list.document.reading().root(), Path.ROOT);
@@ -47,11 +48,16 @@ final class ConflictList {
         }
     }
 
-    /** An author that changes a field's type leaves a sibling too, but does not conflict with itself. */
+    /**
+     * An author that changes a field's type leaves a sibling too, but does not conflict with itself. Siblings of one type are always
+     * concurrent, even if they are from two histories of one author.
+     */
     private static boolean isConflict(List<Sibling> siblings) {
         Sibling shown = siblings.getFirst();
         return siblings.stream()
-                .anyMatch(other -> !other.dot().actor().equals(shown.dot().actor())
+                .anyMatch(other -> (other.type() == shown.type()
+                                || !Author.isSame(
+                                        other.dot().actor(), shown.dot().actor()))
                         && !other.value().equals(shown.value()));
     }
 }

@@ -27,8 +27,7 @@ public record RemotePeer(
         boolean isUpstream) {
     private static final long HOUR_MS = 3_600_000;
 
-    // A peer's authors are hashes of its keys, and only so many are tried. An event of another one counts as somebody
-    // else's.
+    // A peer's authors are hashes of its keys. Only so many are derived, and any further one counts as another peer's.
     private static final int EPOCHS = 256;
     private static final int SUCCESSORS = 7;
 
@@ -46,11 +45,12 @@ public record RemotePeer(
         return Author.actorsOf(peerKey.bytes(), storeId.bytes(), EPOCHS, SUCCESSORS);
     }
 
-    /** Whether it accepts a new credential within a session. */
+    /** Whether each opening of its store writes under actors of its own. */
     public boolean survivesRollbacks() {
         return has(Message.Hello.OPENING_ACTORS);
     }
 
+    /** Whether it accepts a new credential within a session. */
     public boolean supportsRenewal() {
         return has(Message.Hello.RENEWALS);
     }

@@ -302,7 +302,7 @@ public final class Receiver {
             context.reportUnrepairedRollback();
         }
         tokens.invalidate(reset.collections());
-        if (reset.reason() == Message.Reset.Reason.CHAIN || reset.reason() == Message.Reset.Reason.AHEAD) {
+        if (reset.reason().provesRestore()) {
             context.host().deliveries().onRollback(context.remote(), 0);
         }
         if (reset.reason() != Message.Reset.Reason.FILTER) {

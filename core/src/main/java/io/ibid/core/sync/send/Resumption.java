@@ -62,11 +62,6 @@ final class Resumption {
         return chain.getAsInt() == resume.chain() || Ablation.NOCHAIN.isOn() ? null : Message.Reset.Reason.CHAIN;
     }
 
-    /** Whether the remote peer has seen commits that this store does not have, which means that the store was restored or copied. */
-    static boolean provesRestore(Message.Reset.Reason reason) {
-        return reason == Message.Reset.Reason.CHAIN || reason == Message.Reset.Reason.AHEAD;
-    }
-
     /** Whether the interrupted lane of these subscriptions may continue from its checkpoint. */
     static boolean mayResumeLane(
             Message.BackfillOffer backfill,

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.send;
 
+import io.ibid.core.crdt.Author;
 import io.ibid.core.crdt.Delta;
 import io.ibid.core.crdt.Known;
 import io.ibid.core.crdt.VersionVector;
@@ -179,7 +180,8 @@ final class SendStream {
                 rightsHistory = WriteRightsHistory.of(snapshot.image());
             }
         }
-        return record.vv().size() > 1 || rightsHistory.covers(record.key());
+        VersionVector vv = record.vv(); // sorted, so the actors of one author stand together
+        return !Author.isSame(vv.actor(0), vv.actor(vv.size() - 1)) || rightsHistory.covers(record.key());
     }
 
     /** Like {@link SendContext#mayShare}, but counts the documents that are withheld. */

@@ -238,7 +238,7 @@ public final class Sender {
             session.send(reset);
         }
         if (reset != null && reset.collections().isEmpty()) {
-            if (Resumption.provesRestore(reset.reason())) {
+            if (reset.reason().provesRestore()) {
                 host.storeIdRenewal()
                         .request("remote peer " + remote.peerKey() + " has seen commits that this store does not have");
             }
