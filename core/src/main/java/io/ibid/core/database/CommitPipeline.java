@@ -113,10 +113,10 @@ final class CommitPipeline {
             if (ReadOnlyMode.mayRecoverFrom(failure)) {
                 keepUnconfirmed(group, failure);
             } else {
-                phase = new Phase.Failed(failure);
-                // A caller may repeat a write that has met a damaged file, but this one may have taken effect.
-                failWaiting(
-                        group, failure instanceof DamagedFileException ? ReadOnlyMode.unconfirmed(failure) : failure);
+                // A caller may repeat a write that has met a damaged file, but these may have taken effect.
+                Throwable cause = failure instanceof DamagedFileException ? ReadOnlyMode.unconfirmed(failure) : failure;
+                phase = new Phase.Failed(cause);
+                failWaiting(group, cause);
             }
             return;
         }

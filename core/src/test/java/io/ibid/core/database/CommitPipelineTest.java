@@ -3,6 +3,7 @@ package io.ibid.core.database;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ibid.core.storage.MemoryStorage;
+import io.ibid.core.storage.file.DamagedFileException;
 import io.ibid.core.store.Commit;
 import io.ibid.core.store.Decided;
 import io.ibid.core.store.read.Published;
@@ -44,6 +45,18 @@ class CommitPipelineTest {
 
         assertThat(answers).hasSize(2).allMatch(new Decided.Failed(closed)::equals);
         assertThat(broken).isEmpty();
+    }
+
+    /** The SDK repeats a statement that has met a damaged file, and would so apply it twice. */
+    @Test
+    void no_written_change_fails_as_if_damage_had_left_it_without_effect() {
+        pipeline.after(7, true, answers::add);
+        syncs.removeFirst().accept(new DamagedFileException("damaged"));
+        pipeline.after(7, true, answers::add);
+        assertThat(answers)
+                .hasSize(2)
+                .allMatch(answer -> answer instanceof Decided.Failed(Throwable cause)
+                        && !(cause instanceof DamagedFileException));
     }
 
     /** What it was compared with was written before the sync that failed, and is perhaps on no disk. */

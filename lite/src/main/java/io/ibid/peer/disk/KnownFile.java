@@ -1,6 +1,7 @@
 package io.ibid.peer.disk;
 
 import java.io.FileInputStream;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.RandomAccessFile;
@@ -79,6 +80,9 @@ final class KnownFile {
                         || !Arrays.equals(in.readNBytes(witness.length), witness)) {
                     throw lost("overwritten");
                 }
+            } catch (FileNotFoundException noDescriptor) {
+                // That must not fail a write to an open file. The next write to this file reads the witness itself.
+                return;
             }
         }
     }

@@ -121,6 +121,7 @@ public final class Journal implements AutoCloseable {
     private volatile long durable;
 
     private volatile List<String> doubts = List.of();
+    private volatile boolean hasDoubtMarks;
     private volatile long syncs;
     private volatile @Nullable Throwable failure;
 
@@ -151,14 +152,31 @@ public final class Journal implements AutoCloseable {
         for (String file : recovery.doubts().keySet()) {
             KeptFiles.keep(folder, file, folder);
         }
-        doubts = List.copyOf(recovery.doubts().values());
+        noteDoubts(recovery.doubts());
         recovery.replay(replay);
         restart(Math.max(Block.boundary(settled), recovery.behind()));
         recoveredEnds.putAll(recovery.fileEnds());
         return recovery.isEmpty() && next() == settled;
     }
 
-    /** A sentence for each file in which {@link #recover} has passed over bytes that may have been acknowledged entries. */
+    private void noteDoubts(SortedMap<String, String> found) throws IOException {
+        SortedMap<String, String> all = new TreeMap<>(found);
+        DoubtMarks.read(folder).forEach(file -> all.putIfAbsent(file, DoubtMarks.sentence(file)));
+        doubts = List.copyOf(all.values());
+        hasDoubtMarks = !all.isEmpty();
+        try {
+            DoubtMarks.add(folder, found.keySet());
+        } catch (IOException failure) {
+            if (folder.freeBytes() >= Segment.PAGE_BYTES) { // on a full disk the storage still opens for reading
+                throw failure;
+            }
+        }
+    }
+
+    /**
+     * A sentence for each file in which {@link #recover} has passed over bytes that may have been acknowledged entries. Each later recovery
+     * reports the file too, until an entry is synced. So the first entry should record the doubts.
+     */
     public List<String> doubts() {
         return doubts;
     }
@@ -180,6 +198,7 @@ public final class Journal implements AutoCloseable {
             throws IOException {
         JournalRecovery recovery = JournalRecovery.read(folder, lengths, areComplete, position);
         recovery.salvage(replay, report);
+        DoubtMarks.read(folder).forEach(file -> report.lose(DoubtMarks.sentence(file)));
         return Math.max(Block.boundary(position), recovery.behind());
     }
 
@@ -281,6 +300,10 @@ public final class Journal implements AutoCloseable {
                 home.lengths().note(segment.name(), force(segment));
                 durable = behind;
                 syncs++;
+                if (hasDoubtMarks) {
+                    DoubtMarks.delete(folder);
+                    hasDoubtMarks = false;
+                }
             }
         }
     }

@@ -23,11 +23,13 @@ import org.jspecify.annotations.Nullable;
  * which ones were certain to be on disk when it was written. Blocks that hold no needed entry may have any content.
  *
  * <p>Three findings are <i>doubts</i>, which do not prevent the opening: a bad block directly behind the last entry, which is a torn write or
- * a damaged last commit; a file of another history, which a restore has left; and a file that an older version has replaced.
+ * a damaged last commit; a file of another history, which a restore has left; and a file that is blank, or may be an older version.
  */
 final class JournalRecovery {
     /** A torn write spoils a page at most. */
     private static final int TORN_BLOCKS_MAX = Segment.PAGE_BYTES / Block.BYTES;
+
+    private static final String OUTDATED = "is blank or an older version, and lacks its commits";
 
     private final Folder folder;
     private final List<SegmentScan> files = new ArrayList<>();
@@ -120,8 +122,11 @@ final class JournalRecovery {
                     && last.file().equals(name)
                     && last.end() + Block.BYTES <= file.length
                     && file.badBlocksAt(last.end()) == 0;
-            if (file.length < length && !showsEnd) {
-                add(faults, name, "is truncated: it has " + file.length + " of " + length + " bytes");
+            if (file.length < length) {
+                // A file that has only lost unused space looks like an older version, which lacks commits.
+                add(showsEnd ? doubts : faults, name, "is truncated: it has " + file.length + " of " + length + " bytes");
+            } else if (file.runs.isEmpty() && file.badBlocksAt(0) == 0) {
+                add(doubts, name, OUTDATED); // a file is noted only after one of its blocks is durable
             }
         });
     }
@@ -132,12 +137,10 @@ final class JournalRecovery {
                 add(flippedBits, run.file(), damagedAt(run.at()));
             }
         }
-        // The first missing block belongs behind the last one, or at the start of another file.
-        Run last = lastRun();
         long missing = firstMissing(position);
         boolean wasDurable = files.stream().anyMatch(file -> file.certain() > missing);
         for (SegmentScan file : files) {
-            long at = last != null && last.file().equals(file.name) ? last.end() : 0;
+            long at = placeOf(missing, file);
             int badBlocks = file.badBlocksAt(at);
             if (badBlocks > (wasDurable ? 0 : TORN_BLOCKS_MAX)) {
                 add(faults, file.name, damagedAt(at));
@@ -159,10 +162,23 @@ final class JournalRecovery {
         }
     }
 
+    /** Where a file would have the first missing block: in line with the last whole block before it, or else at its start. */
+    private long placeOf(long missing, SegmentScan file) {
+        Run before = runs.stream()
+                .filter(run -> run.behind() <= missing)
+                .max(Comparator.comparingLong(Run::behind))
+                .orElse(null);
+        if (before == null || !before.file().equals(file.name)) {
+            return 0;
+        }
+        long at = Math.min(file.length, before.end() + (missing - before.behind()) * Block.BYTES);
+        return before.behind() == missing || file.badBlocksAt(at) > 0 ? at : 0;
+    }
+
     /** A file is noted only after one of its blocks is durable. So noted files that end where they began are those of an earlier process. */
     void checkAge(Set<String> noted, long begin) {
         if (runs.stream().allMatch(run -> run.behind() * Block.CONTENT_BYTES <= begin) && begin >= 0) {
-            noted.forEach(file -> add(doubts, file, "is blank or an older version, and lacks its commits"));
+            noted.forEach(file -> add(doubts, file, OUTDATED));
         }
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** The files of a journal in flight, which take turns. For whoever writes. */
 final class Segments {
 
-    private static final String PREFIX = "journal-";
+    static final String PREFIX = "journal-";
 
     private final Folder folder;
     private final long fileBytes;

@@ -7,6 +7,8 @@ import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.Snapshot;
 import io.ibid.core.storage.Storage;
+import io.ibid.core.storage.journal.DoubtMarks;
+import io.ibid.peer.disk.DiskFolder;
 import io.ibid.core.store.check.BatchedWrites;
 import io.ibid.peer.engine.Profile;
 import io.ibid.peer.engine.StoreEngine;
@@ -73,6 +75,7 @@ public final class Conversion {
                 }
             }
         }
+        DoubtMarks.copy(new DiskFolder(folder.resolve(STORE)), new DiskFolder(copy));
     }
 
     private static boolean haveSameEntries(Snapshot original, Snapshot copy) {

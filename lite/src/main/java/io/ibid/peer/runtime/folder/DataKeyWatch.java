@@ -1,5 +1,6 @@
 package io.ibid.peer.runtime.folder;
 
+import io.ibid.core.error.IbidException;
 import io.ibid.core.env.Logs;
 import io.ibid.peer.disk.FileStamp;
 import io.ibid.peer.disk.FolderFence;
@@ -59,7 +60,12 @@ final class DataKeyWatch implements AutoCloseable {
         if (isRestoring || !scans.isDue(FileStamp.require(folder))) {
             return false;
         }
-        boolean isLost = DataKeyFile.differing(folder, wrapped).equals(KeyCopies.FILES);
+        boolean isLost;
+        try {
+            isLost = DataKeyFile.differing(folder, wrapped).equals(KeyCopies.FILES);
+        } catch (IbidException unreadable) { // as without a free descriptor; the scan stays due
+            return false;
+        }
         if (isLost) {
             isRestoring = true;
             try {

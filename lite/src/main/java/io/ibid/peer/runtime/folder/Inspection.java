@@ -37,7 +37,7 @@ public final class Inspection {
             directory.durable().verifyBlocks();
             finishInterrupted(directory.durable());
             if (!directory.durable().doubts().isEmpty()) {
-                // The next opening would no longer find them.
+                // Opening the store lists them in system:losses.
                 Store.open(directory.durable(), directory.identity(), new SystemClock(), new SecureRandomness())
                         .close();
             }

@@ -248,6 +248,37 @@ class JournalTest {
     }
 
     @Test
+    void an_older_and_shorter_version_of_a_file_is_a_doubt() throws IOException {
+        FrailFolder folder = new FrailFolder(new Random(1));
+        Notebook notebook = new Notebook(folder, 1 << 20);
+        notebook.open();
+        notebook.journal.append(new byte[100], position -> {});
+        notebook.journal.sync();
+        byte[] older = folder.content("journal-1.wal").now.clone();
+        notebook.journal.append(new byte[older.length], position -> {});
+        notebook.journal.sync();
+        folder.content("journal-1.wal").now = older;
+        notebook.open();
+        assertThat(notebook.journal.doubts()).singleElement().asString().contains("journal-1.wal is truncated");
+    }
+
+    @Test
+    void a_newest_file_that_has_become_zeros_is_a_doubt() throws IOException {
+        FrailFolder folder = groups(12, 4 << 10);
+        Arrays.fill(folder.content("journal-2.wal").now, (byte) 0);
+        assertThat(read(folder).doubts()).containsOnlyKeys("journal-2.wal");
+    }
+
+    @Test
+    void damage_to_the_last_entry_is_a_doubt_also_if_it_begins_among_the_settled_ones() throws IOException {
+        FrailFolder folder = groups(12, 64 << 10);
+        Arrays.fill(folder.content("journal-1.wal").now, 10 * Block.BYTES, 12 * Block.BYTES, (byte) 0x5a);
+        Map<String, Long> lengths = Map.of("journal-1.wal", 0L);
+        assertThat(JournalRecovery.read(folder, lengths, true, 11 * Block.CONTENT_BYTES).doubts()).hasSize(1);
+        assertThat(JournalRecovery.read(folder, lengths, true, 12 * Block.CONTENT_BYTES).doubts()).isEmpty();
+    }
+
+    @Test
     void a_file_without_a_noted_length_gives_what_is_whole() throws IOException {
         FrailFolder folder = groups(12, 64 << 10);
         byte[] content = folder.content("journal-1.wal").now;

@@ -110,6 +110,20 @@ class SelfSalvageTest {
     }
 
     @Test
+    void a_salvage_of_rocksdb_keeps_no_copy_of_data_that_waits_for_its_erasure() throws IOException {
+        assumeTrue(kind == FolderKind.ROCKSDB, "SortedDamageTest has the other store");
+        till.order(0, 60);
+        till.device.close();
+        Files.createFile(till.store().resolve("erasure-pending"));
+        spoilMiddleOfLargestTable(2);
+        try (Tuning.Scope scope = withoutVerification()) {
+            till.open();
+            assertThat(till.run(Till.ORDERS)).hasSizeLessThan(60);
+        }
+        assertThat(till.files(".bak")).isEmpty();
+    }
+
+    @Test
     void a_running_device_salvages_itself_and_its_observers_follow() throws IOException {
         till.order(0, 60);
         till.device.close();
@@ -269,6 +283,42 @@ class SelfSalvageTest {
         assertThat(till.run(Till.ORDERS)).hasSize(39);
         assertThat(till.run("SELECT detail FROM system:losses"))
                 .anyMatch(row -> row.contains("journal-1.wal is damaged at byte 9728"));
+    }
+
+    @Test
+    void a_damaged_last_commit_is_listed_once_although_an_opening_that_ended_early_has_met_it() throws IOException {
+        killAndSpoilLastCommit();
+        new DatabaseDirectory(kind.options(till.folder)).close();
+        assertLastCommitIsListed();
+        till.run("DELETE FROM system:losses WHERE true");
+        till.reopen();
+        assertThat(till.run("SELECT * FROM system:losses")).isEmpty();
+    }
+
+    @Test
+    void a_damaged_last_commit_is_listed_after_a_conversion() throws IOException {
+        assumeTrue(kind == FolderKind.ROCKSDB, "one direction suffices");
+        killAndSpoilLastCommit();
+        Conversion.run(kind.options(till.folder), StoreKind.SORTED_FILES);
+        Conversion.run(DatabaseOptions.peer(till.folder, "shop"), StoreKind.ROCKSDB);
+        assertLastCommitIsListed();
+    }
+
+    private void killAndSpoilLastCommit() throws IOException {
+        till.order(0, 3);
+        till.kill();
+        Path journal = till.files(".wal").getFirst();
+        byte[] content = Files.readAllBytes(journal);
+        int last = content.length - 1;
+        while (content[last] == 0) {
+            last--;
+        }
+        Till.flip(journal, last / 512 * 512, 2);
+    }
+
+    private void assertLastCommitIsListed() {
+        till.open();
+        assertThat(till.run("SELECT detail FROM system:losses")).singleElement().asString().contains("journal-1.wal");
     }
 
     @Test
