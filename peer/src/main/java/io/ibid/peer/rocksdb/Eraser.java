@@ -80,9 +80,13 @@ final class Eraser implements AutoCloseable {
 
     /** The marker does not say which keys an earlier process had left to do. */
     void opened() {
-        if (Files.exists(directory.resolve(MARKER))) {
+        if (isPendingIn(directory)) {
             erase(Keys.TABLES.stream().map(table -> new byte[] {table}).toList());
         }
+    }
+
+    static boolean isPendingIn(Path directory) {
+        return Files.exists(directory.resolve(MARKER));
     }
 
     synchronized void erase(List<byte[]> keyPrefixes) {

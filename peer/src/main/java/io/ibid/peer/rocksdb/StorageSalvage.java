@@ -75,6 +75,9 @@ final class StorageSalvage {
         boolean areTablesWhole = !report.hasLosses();
         Journal.Replay replay = (entry, behind) -> replay(BatchForm.read(entry), areTablesWhole);
         Journal.salvage(new DiskFolder(directory), lengths.noted(), false, position, replay, report);
+        if (Eraser.isPendingIn(directory)) {
+            report.keepNoFiles();
+        }
     }
 
     /** If the newest position is lost with its block, the journal is replayed from too early, and must not undo what the tables hold. */

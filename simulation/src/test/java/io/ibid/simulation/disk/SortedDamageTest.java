@@ -113,6 +113,25 @@ class SortedDamageTest {
         }
     }
 
+    @Test
+    void a_salvage_keeps_no_copy_of_data_that_waits_for_its_erasure() {
+        SimulatedFolder running = original.afterKill();
+        Storage storage = open(running);
+        for (boolean isErasing : new boolean[] {false, true}) {
+            if (isErasing) {
+                storage.erase(List.of());
+            }
+            SimulatedFolder folder = running.afterKill();
+            String table = folder.names().stream()
+                    .filter(name -> name.endsWith(".table"))
+                    .findFirst()
+                    .orElseThrow();
+            folder.setContent(table, Arrays.copyOf(folder.content(table), 100));
+            salvage(folder);
+            assertThat(folder.names().contains("kept-" + table + ".bak")).isEqualTo(!isErasing);
+        }
+    }
+
     private SimulatedFolder with(String name, byte[] content) {
         SimulatedFolder folder = original.afterKill();
         folder.setContent(name, content);

@@ -46,6 +46,11 @@ public final class DamageReport {
         }
     }
 
+    /** No file may be kept, because the files hold values that are being erased. */
+    public void keepNoFiles() {
+        files.clear();
+    }
+
     public List<String> sentences() {
         return List.copyOf(sentences);
     }

@@ -104,6 +104,9 @@ public final class SortedSalvage {
                     KeptFiles.keep(folder, name, folder);
                 }
             }
+            if (old.isErasing()) {
+                KeptFiles.delete(folder); // they hold the values that are being erased
+            }
         } catch (IOException | RuntimeException failure) {
             deleteTablesExcept(present, failure);
             throw failure;
