@@ -149,7 +149,7 @@ final class JournalRecovery {
                         doubts,
                         file.name,
                         "is torn or damaged at byte " + at
-                                + ", behind its last whole commit. After a power cut that has cost no confirmed write; otherwise it may have cost the last ones");
+                                + ", behind its last whole commit. A write that a power cut has torn was never confirmed, but other damage may have cost the last commits");
             }
         }
         if (wasDurable && faults.isEmpty()) {
