@@ -55,8 +55,8 @@ class CommitPipelineTest {
         pipeline.after(7, true, answers::add);
         assertThat(answers)
                 .hasSize(2)
-                .allMatch(answer -> answer instanceof Decided.Failed(Throwable cause)
-                        && !(cause instanceof DamagedFileException));
+                .allMatch(answer ->
+                        answer instanceof Decided.Failed(Throwable cause) && !(cause instanceof DamagedFileException));
     }
 
     /** What it was compared with was written before the sync that failed, and is perhaps on no disk. */

@@ -124,7 +124,10 @@ final class JournalRecovery {
                     && file.badBlocksAt(last.end()) == 0;
             if (file.length < length) {
                 // A file that has only lost unused space looks like an older version, which lacks commits.
-                add(showsEnd ? doubts : faults, name, "is truncated: it has " + file.length + " of " + length + " bytes");
+                add(
+                        showsEnd ? doubts : faults,
+                        name,
+                        "is truncated: it has " + file.length + " of " + length + " bytes");
             } else if (file.runs.isEmpty() && file.badBlocksAt(0) == 0) {
                 add(doubts, name, OUTDATED); // a file is noted only after one of its blocks is durable
             }

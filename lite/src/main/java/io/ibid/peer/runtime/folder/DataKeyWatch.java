@@ -1,7 +1,7 @@
 package io.ibid.peer.runtime.folder;
 
-import io.ibid.core.error.IbidException;
 import io.ibid.core.env.Logs;
+import io.ibid.core.error.IbidException;
 import io.ibid.peer.disk.FileStamp;
 import io.ibid.peer.disk.FolderFence;
 import io.ibid.peer.disk.ScanSchedule;

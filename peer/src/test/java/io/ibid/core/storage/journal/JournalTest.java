@@ -274,8 +274,12 @@ class JournalTest {
         FrailFolder folder = groups(12, 64 << 10);
         Arrays.fill(folder.content("journal-1.wal").now, 10 * Block.BYTES, 12 * Block.BYTES, (byte) 0x5a);
         Map<String, Long> lengths = Map.of("journal-1.wal", 0L);
-        assertThat(JournalRecovery.read(folder, lengths, true, 11 * Block.CONTENT_BYTES).doubts()).hasSize(1);
-        assertThat(JournalRecovery.read(folder, lengths, true, 12 * Block.CONTENT_BYTES).doubts()).isEmpty();
+        assertThat(JournalRecovery.read(folder, lengths, true, 11 * Block.CONTENT_BYTES)
+                        .doubts())
+                .hasSize(1);
+        assertThat(JournalRecovery.read(folder, lengths, true, 12 * Block.CONTENT_BYTES)
+                        .doubts())
+                .isEmpty();
     }
 
     @Test

@@ -313,12 +313,15 @@ class SelfSalvageTest {
         while (content[last] == 0) {
             last--;
         }
-        Till.flip(journal, last / 512 * 512, 2);
+        Till.flip(journal, last / 512 * 512L, 2);
     }
 
     private void assertLastCommitIsListed() {
         till.open();
-        assertThat(till.run("SELECT detail FROM system:losses")).singleElement().asString().contains("journal-1.wal");
+        assertThat(till.run("SELECT detail FROM system:losses"))
+                .singleElement()
+                .asString()
+                .contains("journal-1.wal");
     }
 
     @Test
