@@ -132,6 +132,25 @@ class SortedDamageTest {
         }
     }
 
+    @Test
+    void an_erasure_is_recorded_although_a_merge_has_met_damage() {
+        SimulatedFolder running = original.afterKill();
+        ManualBackground steps = new ManualBackground();
+        MemoryAccount memory = MemoryAccounts.ofHeap(1 << 28).of(MemoryUse.STORE);
+        Storage storage = SortedStorage.open(running, new StoreOptions(cipher, steps, 4_000, memory, warnings::add));
+        running.names().stream().filter(name -> name.endsWith(".table")).forEach(name -> running.flip(name, 40, 0));
+        Workload workload = new Workload(new Random(4));
+        for (int i = 0; i < 200 && warnings.isEmpty(); i++) {
+            storage.write(workload.batch(new MemoryStorage()));
+            steps.runAll();
+        }
+        assertThat(warnings).singleElement().asString().contains("will reject writes");
+        storage.erase(List.of());
+        SimulatedFolder folder = running.afterKill();
+        assertThat(salvage(folder).hasLosses()).isTrue();
+        assertThat(folder.names()).noneMatch(name -> name.endsWith(".bak"));
+    }
+
     private SimulatedFolder with(String name, byte[] content) {
         SimulatedFolder folder = original.afterKill();
         folder.setContent(name, content);

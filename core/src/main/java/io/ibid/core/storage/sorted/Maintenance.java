@@ -103,7 +103,10 @@ final class Maintenance {
     void erase() {
         synchronized (erasureRecord) {
             isEraseRequested.set(true);
-            attempt(this::recordErasing);
+            // Damage ends all other work, and a salvage must find the request.
+            if (!head.isClosed() && !storage.tryInBackground(this::recordErasing)) {
+                scheduleReview();
+            }
         }
         scheduleMerge();
     }
