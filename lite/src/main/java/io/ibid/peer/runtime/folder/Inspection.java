@@ -36,13 +36,17 @@ public final class Inspection {
         try {
             directory.durable().verifyBlocks();
             finishInterrupted(directory.durable());
-            if (!directory.durable().doubts().isEmpty()) {
+            List<Finding> findings = new ArrayList<>();
+            for (String doubt : directory.durable().doubts()) {
+                findings.add(new Finding("files", "journal", doubt));
+            }
+            if (!findings.isEmpty()) {
                 // Opening the store lists them in system:losses.
                 Store.open(directory.durable(), directory.identity(), new SystemClock(), new SecureRandomness())
                         .close();
             }
             try (Snapshot snapshot = directory.durable().snapshot()) {
-                List<Finding> findings = new ArrayList<>(Check.run(snapshot));
+                findings.addAll(Check.run(snapshot));
                 findings.addAll(ContentCheck.run(new BlobTable(directory.durable()), directory.blobs()));
                 for (Path file : new SideFiles(directory.path(), directory.cipher()).damaged()) {
                     findings.add(new Finding("files", file.toString(), "it is damaged or was altered"));

@@ -293,6 +293,10 @@ class SalvageTest {
         int sector = (end + 511) / 512 * 512;
         Arrays.fill(content, sector, sector + 256, (byte) 0x5a);
         Files.write(journal, content);
+        assertThat(Inspection.run(DatabaseOptions.peer(folder(), ID)))
+                .singleElement()
+                .asString()
+                .contains("journal-1.wal is torn");
         assertThat(Inspection.run(DatabaseOptions.peer(folder(), ID))).isEmpty();
         assertThat(rows(ALL)).hasSize(100);
         assertThat(rows("SELECT detail FROM system:losses"))
