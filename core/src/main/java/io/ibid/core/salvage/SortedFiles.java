@@ -1,5 +1,6 @@
 package io.ibid.core.salvage;
 
+import io.ibid.core.store.image.Metadata;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.StoreCipher;
@@ -28,6 +29,6 @@ public record SortedFiles(
 
     @Override
     public void repair(StoreSalvage salvage) {
-        SortedSalvage.repair(folder, options.get(), salvage.damage(), salvage::mark);
+        SortedSalvage.repair(folder, options.get(), salvage.damage(), Metadata::commitOf, salvage::mark);
     }
 }

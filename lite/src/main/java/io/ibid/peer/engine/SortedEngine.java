@@ -1,5 +1,6 @@
 package io.ibid.peer.engine;
 
+import io.ibid.core.store.image.Metadata;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -75,7 +76,7 @@ public final class SortedEngine implements StoreEngine {
                 }
             }
         }
-        SortedSalvage.repair(copy, options(Profile.SMALL), salvage.damage(), Batch::new);
+        SortedSalvage.repair(copy, options(Profile.SMALL), salvage.damage(), Metadata::commitOf, Batch::new);
         KeptFiles.delete(copy);
         try (Storage storage = open(target, Profile.SMALL)) {
             salvage.finish(storage);

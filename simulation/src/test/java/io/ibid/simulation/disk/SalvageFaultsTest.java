@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.nio.charset.StandardCharsets;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ibid.core.env.Clock;
@@ -189,6 +190,33 @@ class SalvageFaultsTest {
                         .hasSizeLessThan(10);
             }
         }
+    }
+
+    /** The journal and the table of an old snapshot both hold values that later tables have overwritten. */
+    @Test
+    void without_a_manifest_no_outdated_value_hides_a_newer_one() throws IOException {
+        SimulatedFolder folder = original.afterKill();
+        byte[] outdatedJournal = folder.content("journal-1.wal").clone();
+        try (Storage storage = open(folder);
+                Store store = Store.open(storage, identity, clock, randomness)) {
+            Transaction transaction = store.head().transaction(WriteSettings.STANDARD);
+            transaction.delete("orders", DocumentId.of(Value.of(ORDERS - 1)));
+            store.write(transaction.seal()).close();
+            storage.sync();
+        }
+        folder.open("journal-1.wal").close();
+        folder.setContent("journal-1.wal", outdatedJournal);
+        folder.open("0-99.table").close();
+        folder.setContent("0-99.table", "left by a snapshot".getBytes(StandardCharsets.US_ASCII));
+        folder.delete("manifest-a");
+        folder.delete("manifest-b");
+
+        try (Storage storage = open(folder);
+                Store store = Store.open(storage, identity, clock, randomness)) {
+            assertThat(store.head().record(new DocumentKey("orders", DocumentId.of(Value.of(ORDERS - 1)))).isTombstone()).isTrue();
+            assertThat(LossTable.rows(store.written().image().snapshot()).toString()).doesNotContain("0-99.table");
+        }
+        assertThat(folder.names()).doesNotContain("0-99.table");
     }
 
     @Test

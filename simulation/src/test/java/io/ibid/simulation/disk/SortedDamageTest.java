@@ -181,7 +181,7 @@ class SortedDamageTest {
     /** Asserts that the result is whole, and that it differs from the last state only where the report admits losses. */
     private DamageReport salvage(SimulatedFolder folder) {
         DamageReport report = new DamageReport();
-        SortedSalvage.repair(folder, options(folder), report, Batch::new);
+        SortedSalvage.repair(folder, options(folder), report, put -> 0, Batch::new);
         try (Storage salvaged = open(folder)) {
             salvaged.verifyBlocks();
             if (!report.hasLosses()) {

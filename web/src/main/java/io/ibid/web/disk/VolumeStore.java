@@ -1,5 +1,6 @@
 package io.ibid.web.disk;
 
+import io.ibid.core.store.image.Metadata;
 import io.ibid.core.env.Logs;
 import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.salvage.StoreFiles;
@@ -62,7 +63,7 @@ final class VolumeStore implements StoreFiles {
     /** The data key lies in the same volume, so files that it does not open are damaged. */
     @Override
     public void repair(StoreSalvage salvage) {
-        SortedSalvage.repair(folder, options.get(), salvage.damage(), salvage::mark, true);
+        SortedSalvage.repair(folder, options.get(), salvage.damage(), Metadata::commitOf, salvage::mark, true);
     }
 
     private void keepOrphans(Volume volume) throws IOException {

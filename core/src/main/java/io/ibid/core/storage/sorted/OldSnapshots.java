@@ -20,9 +20,6 @@ final class OldSnapshots {
     /** With less free space than this, old files stay until a write fails: short reads should survive on a nearly full disk. */
     private static final long LOW_DISK_BYTES = 64 << 20;
 
-    /** No manifest names a spilled table. A salvage that has lost the manifest takes it for the oldest. */
-    private static final long SPILL_RECENCY = 1;
-
     private static final String MEMORY = "memory";
     private static final String DISK = "disk space";
 
@@ -89,7 +86,7 @@ final class OldSnapshots {
         List<Run> runs = new ArrayList<>(view.version().runs);
         byte[] key = entries.seek(Run.LEAST_KEY);
         if (key != null) {
-            try (TableWriter writer = tables.create(SPILL_RECENCY)) {
+            try (TableWriter writer = tables.create(TableName.SPILLED)) {
                 for (; key != null; key = entries.next()) {
                     writer.add(key, entries.source());
                 }

@@ -1,5 +1,6 @@
 package io.ibid.core.storage.sorted;
 
+import java.util.function.ToLongFunction;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -41,6 +42,7 @@ public final class SortedSalvage {
     private final DamageReport report;
     private final TableFiles tables;
     private final TableRepair repair;
+    private final ToLongFunction<Batch.Put> commitOf;
 
     /** Oldest first. */
     private final List<Run.Descriptor> runs = new ArrayList<>();
@@ -49,30 +51,35 @@ public final class SortedSalvage {
     private long searchedBytes;
     private long droppedEntries;
 
-    private SortedSalvage(TableFiles tables, StoreOptions options, DamageReport report) {
+    /** The newest commit that a rewritten table holds. */
+    private long commitInTables;
+
+    private SortedSalvage(TableFiles tables, StoreOptions options, DamageReport report, ToLongFunction<Batch.Put> commitOf) {
+        this.commitOf = commitOf;
         this.folder = tables.folder;
         this.tables = tables;
         this.options = options;
         this.report = report;
-        repair = new TableRepair(tables, options.cipher(), report);
+        repair = new TableRepair(tables, options.cipher(), report, put -> commitInTables = Math.max(commitInTables, commitOf.applyAsLong(put)));
     }
 
     /**
      * Needs free space for the intact part of the damaged tables, and for the entries of the journal.
      *
+     * @param commitOf the number of the commit that a write completes, or 0. Without a manifest, only this tells which entries are flushed
      * @param mark is asked once the report is complete, for a batch that takes effect together with the salvage
      * @throws IbidException {@code store/backend} if a file cannot be read or written; {@code store/corrupt} if there is data but not one
      *     block opens, as under a wrong key. The files then hold what they held before
      */
-    public static void repair(Folder folder, StoreOptions options, DamageReport report, Supplier<Batch> mark) {
-        repair(folder, options, report, mark, false);
+    public static void repair(Folder folder, StoreOptions options, DamageReport report, ToLongFunction<Batch.Put> commitOf, Supplier<Batch> mark) {
+        repair(folder, options, report, commitOf, mark, false);
     }
 
     /** @param isKeyConfirmed whether the caller knows that the key is right. A store of which no block opens then becomes empty */
     public static void repair(
-            Folder folder, StoreOptions options, DamageReport report, Supplier<Batch> mark, boolean isKeyConfirmed) {
+            Folder folder, StoreOptions options, DamageReport report, ToLongFunction<Batch.Put> commitOf, Supplier<Batch> mark, boolean isKeyConfirmed) {
         try (TableFiles tables = new TableFiles(folder, options, true)) {
-            new SortedSalvage(tables, options, report).run(mark, isKeyConfirmed);
+            new SortedSalvage(tables, options, report, commitOf).run(mark, isKeyConfirmed);
         } catch (IOException cause) {
             throw Failures.of(folder, "salvage", cause);
         }
@@ -158,7 +165,8 @@ public final class SortedSalvage {
     /** A manifest that names a missing table may be outdated, and later tables may hold that table's entries. */
     private void adoptTablesBehind(long lastTable, List<TableName> present) throws IOException {
         for (TableName name : present) {
-            Table.Descriptor table = name.number() > lastTable ? repair.rewrite(name, null, Run.LEAST_KEY) : null;
+            boolean isAdopted = name.number() > lastTable && name.recency() != TableName.SPILLED;
+            Table.Descriptor table = isAdopted ? repair.rewrite(name, null, Run.LEAST_KEY) : null;
             if (table != null) {
                 int place = runs.size();
                 while (place > 0 && recency(runs.get(place - 1)) > name.recency()) {
@@ -213,6 +221,11 @@ public final class SortedSalvage {
             droppedEntries++;
             return;
         }
+        if (isInTables(batch)) {
+            // Replaying this entry, or one before it, would put older values over those of the tables.
+            journalled = Memtable.EMPTY;
+            return;
+        }
         journalled = journalled.with(batch);
         if (journalled.weight() >= options.memtableLimit()) {
             try {
@@ -221,6 +234,13 @@ public final class SortedSalvage {
                 throw new UncheckedIOException(cause);
             }
         }
+    }
+
+    private boolean isInTables(Batch batch) {
+        long commit = batch.operations().stream()
+                .mapToLong(operation -> operation instanceof Batch.Put put ? commitOf.applyAsLong(put) : 0)
+                .reduce(0, Math::max);
+        return commit > 0 && commit <= commitInTables;
     }
 
     private void flush() throws IOException {

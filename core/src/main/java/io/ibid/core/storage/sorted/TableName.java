@@ -14,6 +14,9 @@ import java.util.List;
  * @param number unique in the store
  */
 record TableName(long recency, long number) {
+    /** The recency of a table that only an old snapshot reads. Its values may be outdated, so a salvage ignores it. */
+    static final long SPILLED = 0;
+
     private static final String SUFFIX = ".table";
 
     /** The tables in a folder, oldest first. */
@@ -26,7 +29,7 @@ record TableName(long recency, long number) {
             }
             String recency = file.substring(0, dash);
             String number = file.substring(dash + 1, file.length() - SUFFIX.length());
-            if (FileNames.isPositiveNumber(recency) && FileNames.isPositiveNumber(number)) {
+            if ((recency.equals("0") || FileNames.isPositiveNumber(recency)) && FileNames.isPositiveNumber(number)) {
                 names.add(new TableName(Long.parseLong(recency), Long.parseLong(number)));
             }
         }

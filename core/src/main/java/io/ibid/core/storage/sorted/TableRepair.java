@@ -1,5 +1,6 @@
 package io.ibid.core.storage.sorted;
 
+import java.util.function.Consumer;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -22,10 +23,12 @@ final class TableRepair {
     private final TableFiles tables;
     private final StoreCipher cipher;
     private final DamageReport report;
+    private final Consumer<Batch.Put> onCopied;
     private int corrections;
     private int failedCorrections;
 
-    TableRepair(TableFiles tables, StoreCipher cipher, DamageReport report) {
+    TableRepair(TableFiles tables, StoreCipher cipher, DamageReport report, Consumer<Batch.Put> onCopied) {
+        this.onCopied = onCopied;
         this.tables = tables;
         this.cipher = cipher;
         this.report = report;
@@ -138,11 +141,17 @@ final class TableRepair {
         return report.sentences().stream().anyMatch(sentence -> sentence.startsWith("the file " + name + " "));
     }
 
-    private static boolean copy(Block block, byte[] floor, TableWriter writer) throws IOException {
+    private boolean copy(Block block, byte[] floor, TableWriter writer) throws IOException {
         int first = block.ceiling(floor);
         for (int entry = first; entry < block.size(); entry++) {
             byte[] key = block.key(entry);
-            writer.add(block.isTombstone(entry) ? new Batch.Remove(key) : new Batch.Put(key, block.value(entry)));
+            if (block.isTombstone(entry)) {
+                writer.add(new Batch.Remove(key));
+            } else {
+                Batch.Put put = new Batch.Put(key, block.value(entry));
+                writer.add(put);
+                onCopied.accept(put);
+            }
         }
         return first < block.size();
     }

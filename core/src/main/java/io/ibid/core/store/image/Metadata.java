@@ -149,6 +149,13 @@ public final class Metadata {
         return Corruption.read(Keys.meta(Keys.HEAD), () -> Head.decode(new ByteReader(value)));
     }
 
+    /** The commit that a write of the head completes; 0 for any other write. */
+    public static long commitOf(Batch.Put put) {
+        byte[] key = put.key();
+        boolean isHead = key.length == 2 && key[0] == Keys.META && key[1] == Keys.HEAD;
+        return isHead ? Corruption.read(key, () -> new ByteReader(put.value()).varint()) : 0;
+    }
+
     public static Identity identity(Snapshot snapshot) {
         byte[] value = required(snapshot, Keys.IDENTITY);
         return Corruption.read(Keys.meta(Keys.IDENTITY), () -> Identity.decode(new ByteReader(value)));
