@@ -12,6 +12,8 @@
 
   <properties>
     <ibid.versioned>io/ibid/core/platform/JdkIntrinsics.class</ibid.versioned>
+    <!-- The names of local variables would take ibid-lite beyond its 8 MB. Stack traces keep their files and lines. -->
+    <maven.compiler.debuglevel>source,lines</maven.compiler.debuglevel>
   </properties>
 
   <dependencies>
