@@ -1,12 +1,12 @@
 package io.ibid.core.salvage;
 
-import io.ibid.core.store.image.Metadata;
 import io.ibid.core.storage.Storage;
 import io.ibid.core.storage.file.Folder;
 import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.SortedSalvage;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.core.store.image.Metadata;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 

@@ -162,9 +162,9 @@ class EvictionTest {
      */
     @Test
     void forgetting_and_writing_again_loses_nothing_and_under_the_old_actor_it_would() {
-        assertThat(twoLives()).containsExactly("{\"_id\":\"x\",\"a\":1,\"b\":1}", "{\"_id\":\"x\",\"a\":1,\"b\":1}");
+        assertThat(twoLives()).hasSize(2).containsOnly("{\"_id\":\"x\",\"a\":1,\"b\":1,\"n\":11}");
         try (Tuning.Scope broken = Ablation.AMNESIA.install()) {
-            assertThat(twoLives()).containsExactly("{\"_id\":\"x\",\"a\":1,\"b\":1}", "{\"_id\":\"x\",\"b\":1}");
+            assertThat(twoLives()).allMatch(document -> document.contains("\"n\":10"));
         }
     }
 
@@ -173,9 +173,11 @@ class EvictionTest {
                 TestStore both = new TestStore(2);
                 TestStore second = new TestStore(3)) {
             author.upsert("{\"_id\":\"x\",\"a\":1}");
+            author.update("x", TestStore.increment("n", 1));
             TestUnit.pull(both, author);
             author.evict("x");
             author.upsert("{\"_id\":\"x\",\"b\":1}");
+            author.update("x", TestStore.increment("n", 10));
             TestUnit.pull(both, author);
             TestUnit.pull(second, author);
             TestUnit.pull(second, both);

@@ -1,6 +1,5 @@
 package io.ibid.peer.engine;
 
-import io.ibid.core.store.image.Metadata;
 import io.ibid.core.env.Logs;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
@@ -16,6 +15,7 @@ import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.SortedSalvage;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.core.store.image.Metadata;
 import io.ibid.peer.disk.DiskFolder;
 import io.ibid.peer.disk.DurableDirectory;
 import io.ibid.peer.platform.Threads;

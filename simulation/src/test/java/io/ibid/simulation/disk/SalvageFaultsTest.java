@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.charset.StandardCharsets;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import io.ibid.core.env.Clock;
@@ -43,6 +42,7 @@ import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.machine.SimulatedBlobs;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -213,8 +213,12 @@ class SalvageFaultsTest {
 
         try (Storage storage = open(folder);
                 Store store = Store.open(storage, identity, clock, randomness)) {
-            assertThat(store.head().record(new DocumentKey("orders", DocumentId.of(Value.of(ORDERS - 1)))).isTombstone()).isTrue();
-            assertThat(LossTable.rows(store.written().image().snapshot()).toString()).doesNotContain("0-99.table");
+            assertThat(store.head()
+                            .record(new DocumentKey("orders", DocumentId.of(Value.of(ORDERS - 1))))
+                            .isTombstone())
+                    .isTrue();
+            assertThat(LossTable.rows(store.written().image().snapshot()).toString())
+                    .doesNotContain("0-99.table");
         }
         assertThat(folder.names()).doesNotContain("0-99.table");
     }

@@ -1,6 +1,5 @@
 package io.ibid.web.disk;
 
-import io.ibid.core.store.image.Metadata;
 import io.ibid.core.env.Logs;
 import io.ibid.core.salvage.SalvagingStorage;
 import io.ibid.core.salvage.StoreFiles;
@@ -11,6 +10,7 @@ import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.storage.sorted.SortedSalvage;
 import io.ibid.core.storage.sorted.SortedStorage;
 import io.ibid.core.storage.sorted.StoreOptions;
+import io.ibid.core.store.image.Metadata;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.Supplier;

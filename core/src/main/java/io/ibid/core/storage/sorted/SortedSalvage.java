@@ -1,6 +1,5 @@
 package io.ibid.core.storage.sorted;
 
-import java.util.function.ToLongFunction;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -19,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,13 +54,18 @@ public final class SortedSalvage {
     /** The newest commit that a rewritten table holds. */
     private long commitInTables;
 
-    private SortedSalvage(TableFiles tables, StoreOptions options, DamageReport report, ToLongFunction<Batch.Put> commitOf) {
+    private SortedSalvage(
+            TableFiles tables, StoreOptions options, DamageReport report, ToLongFunction<Batch.Put> commitOf) {
         this.commitOf = commitOf;
         this.folder = tables.folder;
         this.tables = tables;
         this.options = options;
         this.report = report;
-        repair = new TableRepair(tables, options.cipher(), report, put -> commitInTables = Math.max(commitInTables, commitOf.applyAsLong(put)));
+        repair = new TableRepair(
+                tables,
+                options.cipher(),
+                report,
+                put -> commitInTables = Math.max(commitInTables, commitOf.applyAsLong(put)));
     }
 
     /**
@@ -71,13 +76,23 @@ public final class SortedSalvage {
      * @throws IbidException {@code store/backend} if a file cannot be read or written; {@code store/corrupt} if there is data but not one
      *     block opens, as under a wrong key. The files then hold what they held before
      */
-    public static void repair(Folder folder, StoreOptions options, DamageReport report, ToLongFunction<Batch.Put> commitOf, Supplier<Batch> mark) {
+    public static void repair(
+            Folder folder,
+            StoreOptions options,
+            DamageReport report,
+            ToLongFunction<Batch.Put> commitOf,
+            Supplier<Batch> mark) {
         repair(folder, options, report, commitOf, mark, false);
     }
 
     /** @param isKeyConfirmed whether the caller knows that the key is right. A store of which no block opens then becomes empty */
     public static void repair(
-            Folder folder, StoreOptions options, DamageReport report, ToLongFunction<Batch.Put> commitOf, Supplier<Batch> mark, boolean isKeyConfirmed) {
+            Folder folder,
+            StoreOptions options,
+            DamageReport report,
+            ToLongFunction<Batch.Put> commitOf,
+            Supplier<Batch> mark,
+            boolean isKeyConfirmed) {
         try (TableFiles tables = new TableFiles(folder, options, true)) {
             new SortedSalvage(tables, options, report, commitOf).run(mark, isKeyConfirmed);
         } catch (IOException cause) {

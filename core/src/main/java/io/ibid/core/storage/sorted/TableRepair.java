@@ -1,6 +1,5 @@
 package io.ibid.core.storage.sorted;
 
-import java.util.function.Consumer;
 import io.ibid.core.error.ErrorCode;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.storage.Batch;
@@ -11,6 +10,7 @@ import io.ibid.core.storage.file.OpenFile;
 import io.ibid.core.storage.file.StoreCipher;
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the tables of a closed store readable: corrects flipped bits in place, or else copies the intact blocks to a new table. */
