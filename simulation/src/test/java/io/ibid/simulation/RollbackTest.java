@@ -2,6 +2,8 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.IntStream;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
@@ -91,6 +93,21 @@ class RollbackTest extends SessionFixture {
         restart(neighbour, server);
 
         assertBothHistories(111, device, server, neighbour);
+    }
+
+    /** With so many evictions, the device resumes without its token, and the server never learns that it was rolled back. */
+    @Test
+    void the_lost_history_returns_from_a_device_that_shows_no_token() {
+        try (Tuning.Scope few = Tuning.inForce().with(SyncThreshold.RESUME_EVICTIONS, 2).install()) {
+            connect();
+            insertCars(device, 3);
+            rollBackPaidOrder(server);
+            lab.write(device, t -> IntStream.range(100_000, 100_003).forEach(i -> Lab.evict(t, "cars", "id-" + i)));
+            lab.start(server, List.of());
+            lab.run(SETTLE_MS);
+
+            assertThat(List.of(field(server, "state"), field(server, "count"))).containsExactly("paid", "11");
+        }
     }
 
     @ParameterizedTest

@@ -1,5 +1,6 @@
 package io.ibid.core.sync.context;
 
+import io.ibid.core.store.read.Published;
 import io.ibid.core.env.LinkProfile;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.FaultCode;
@@ -60,6 +61,9 @@ public interface SessionContext {
 
     /** Whether the sender has resumed an interrupted lane although this peer has more evictions than a session names. */
     boolean hasResumedDespiteEvictions();
+
+    /** Whether the receiver may show the remote peer no resume token, by which that peer would find that it was rolled back. */
+    boolean mayResumeWithoutToken(Published snapshot);
 
     /** Sends an ERROR and ends the session. */
     void fail(FaultCode code, String text);

@@ -207,6 +207,15 @@ public final class Receiver {
                 && context.session().hasResumedDespiteEvictions();
     }
 
+    /** Whether RESUME goes without a token, so that it cannot reveal a rollback of the sender. Before RESUME, whether it may. */
+    public boolean mayResumeWithoutToken(Published snapshot) {
+        return switch (start) {
+            case TOKEN_DROPPED -> true;
+            case WITHOUT_TOKEN -> tokens.current() == null; // a progressive backfill has a token without a position
+            case UNKNOWN, WITH_TOKEN -> phase == Phase.PREPARING && SyncThreshold.RESUME_EVICTIONS.isExceededBy(snapshot.image().evictions());
+        };
+    }
+
     /** Closes the snapshot. */
     private void readEvictions(Published snapshot, EvictionPosition from, Consumer<List<EvictionPosition>> then) {
         long head = snapshot.commitId();

@@ -127,9 +127,12 @@ final class RemoteSubscription {
         since = commit;
     }
 
-    /** Without a resume token, it is unknown whether the remote peer still has what it sent us before this session. */
-    void distrustOriginUpTo(long head) {
-        if (!isComplete()) {
+    /**
+     * Whether the remote peer still has what it sent us before this session is known only if both directions have a resume token. Its
+     * token shows that it has reported its evictions, and ours that it was not rolled back.
+     */
+    void distrustOriginUpTo(long head, boolean lacksOwnToken) {
+        if (!isComplete() || lacksOwnToken) {
             originTrustedAfter = head;
         }
     }

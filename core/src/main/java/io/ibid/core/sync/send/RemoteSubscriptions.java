@@ -207,8 +207,8 @@ final class RemoteSubscriptions {
         return resumed;
     }
 
-    void distrustOriginsUpTo(long head) {
-        all.forEach(subscription -> subscription.distrustOriginUpTo(head));
+    void distrustOriginsUpTo(long head, boolean lacksOwnToken) {
+        all.forEach(subscription -> subscription.distrustOriginUpTo(head, lacksOwnToken));
     }
 
     /** How many subscriptions are in each phase. */

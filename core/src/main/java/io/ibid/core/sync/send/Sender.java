@@ -217,7 +217,7 @@ public final class Sender {
             return; // the link broke while we answered RESUME
         }
         try (Published snapshot = host.published()) {
-            subscriptions.distrustOriginsUpTo(snapshot.commitId());
+            subscriptions.distrustOriginsUpTo(snapshot.commitId(), session.mayResumeWithoutToken(snapshot));
         }
         transitionTo(Phase.STREAMING);
         pump.start();

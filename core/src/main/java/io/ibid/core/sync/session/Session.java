@@ -1,5 +1,6 @@
 package io.ibid.core.sync.session;
 
+import io.ibid.core.store.read.Published;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.ConnectionFailure;
@@ -458,6 +459,11 @@ public final class Session implements Link.Handler, SessionContext {
     @Override
     public void reportEvicted(List<DocumentKey> documents) {
         receiver().reportEvicted(documents);
+    }
+
+    @Override
+    public boolean mayResumeWithoutToken(Published snapshot) {
+        return receiver().mayResumeWithoutToken(snapshot);
     }
 
     @Override
