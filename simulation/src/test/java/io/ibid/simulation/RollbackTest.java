@@ -2,8 +2,6 @@ package io.ibid.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.IntStream;
-import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.crdt.VersionVector;
 import io.ibid.core.query.data.Modification;
 import io.ibid.core.query.data.Typing;
@@ -11,6 +9,7 @@ import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.threshold.Ablation;
 import io.ibid.core.threshold.StoreThreshold;
+import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Json;
@@ -20,6 +19,7 @@ import io.ibid.simulation.machine.PowerCutStorage;
 import io.ibid.simulation.machine.Release;
 import io.ibid.simulation.machine.SimulatedPeer;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -98,7 +98,8 @@ class RollbackTest extends SessionFixture {
     /** With so many evictions, the device resumes without its token, and the server never learns that it was rolled back. */
     @Test
     void the_lost_history_returns_from_a_device_that_shows_no_token() {
-        try (Tuning.Scope few = Tuning.inForce().with(SyncThreshold.RESUME_EVICTIONS, 2).install()) {
+        try (Tuning.Scope few =
+                Tuning.inForce().with(SyncThreshold.RESUME_EVICTIONS, 2).install()) {
             connect();
             insertCars(device, 3);
             rollBackPaidOrder(server);

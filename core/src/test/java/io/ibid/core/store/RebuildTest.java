@@ -7,6 +7,8 @@ import io.ibid.core.storage.Batch;
 import io.ibid.core.storage.Cursor;
 import io.ibid.core.storage.MemoryStorage;
 import io.ibid.core.storage.Snapshot;
+import io.ibid.core.store.change.Change;
+import io.ibid.core.store.change.NodeEffects;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.check.SalvageReport;
 import io.ibid.core.store.decision.DeliveryStatus;
@@ -88,6 +90,20 @@ class RebuildTest {
             assertThat(Metadata.identity(snapshot).storeId()).isNotEqualTo(store.store.storeId());
         }
         return target;
+    }
+
+    /** The release of the retained copy counts as an eviction that is later than the stored document. */
+    @Test
+    void a_document_that_was_rewritten_before_its_copy_was_released_stays() {
+        store.write(new Change.Local(
+                1,
+                List.of(new Change.Release(TestStore.key("back"), List.of(0), true, null)),
+                List.of(),
+                NodeEffects.NONE));
+        List<String> documents = entries(store.storage, Keys.DOCUMENTS);
+
+        assertThat(entries(rebuild(store.storage.fork(), false), Keys.DOCUMENTS))
+                .isEqualTo(documents);
     }
 
     private static List<String> entries(MemoryStorage storage, byte table) {

@@ -60,10 +60,15 @@ final class DocumentCheck {
                         + image.head().commit());
         Document document = record.document();
         causality(key, record, document);
-        long now = record.isTombstone() ? HybridClock.at((record.tombstoneHour() + 1) * HOUR_MS - 1) : 0;
-        byte[] again = writer.encode(document, record.commit(), now).at(record.commit());
+        byte[] again =
+                writer.encode(document, record.commit(), timeOfEncoding(record)).at(record.commit());
         check.expect(Arrays.equals(value, again), TABLE, key, "its value does not match its causal metadata");
         return record;
+    }
+
+    /** A time at which encoding the record gives its stored bytes, since a tombstone's age depends on it. */
+    static long timeOfEncoding(Record record) {
+        return record.isTombstone() ? HybridClock.at((record.tombstoneHour() + 1) * HOUR_MS - 1) : 0;
     }
 
     void document(byte[] key, byte[] value) {

@@ -61,7 +61,10 @@ final class DocumentRebuild {
         long commit = Rebuild.version(key, value);
         byte[] eviction = tables.snapshot().get(owner.evictionKey());
         long evictedAt = eviction == null ? 0 : Rebuild.version(owner.evictionKey(), eviction);
-        if (commit > 0 && evictedAt > commit && evictedAt <= image.head().commit()) {
+        if (commit > 0
+                && evictedAt > commit
+                && evictedAt <= image.head().commit()
+                && wasEvicted(owner, commit, evictedAt)) {
             tables.batch().remove(key); // the removal of its record was lost
             return;
         }
@@ -81,6 +84,12 @@ final class DocumentRebuild {
             tables.ensure(owner.changeKey(commit), ChangeValue.LOCAL.encode());
         }
         keep(owner.collection(), record);
+    }
+
+    /** Releasing a retained copy also leaves an eviction's entry, but keeps the stored document and its place in the change index. */
+    private boolean wasEvicted(Owner owner, long commit, long evictedAt) {
+        return tables.snapshot().get(owner.changeKey(evictedAt)) != null
+                || (tables.mayHaveLost(Keys.DOCUMENTS) && tables.snapshot().get(owner.changeKey(commit)) == null);
     }
 
     private void requireWritten(byte[] key, byte[] change) {

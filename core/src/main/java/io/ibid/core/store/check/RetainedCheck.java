@@ -83,7 +83,9 @@ final class RetainedCheck {
         check.expect(copy.commit() <= image.head().commit(), TABLE, key, "its commit is ahead of the newest one");
         check.expect(
                 Arrays.equals(
-                        value, writer.encode(copy.document(), copy.commit(), 0).at(copy.commit())),
+                        value,
+                        writer.encode(copy.document(), copy.commit(), DocumentCheck.timeOfEncoding(copy))
+                                .at(copy.commit())),
                 TABLE,
                 key,
                 "its value does not match its causal metadata");

@@ -91,7 +91,12 @@ final class StaleRecords {
         Owner owner = Owner.read(image, collection, in);
         long kept = storedVersion(owner.recordKey());
         long evictedAt = storedVersion(owner.evictionKey());
-        if (commit <= kept || commit <= evictedAt) {
+        // Releasing a retained copy leaves an eviction's entry too, but none in the change index.
+        boolean wasEvicted = commit == evictedAt
+                || (commit < evictedAt
+                        && (tables.mayHaveLost(Keys.CHANGES)
+                                || tables.snapshot().get(owner.changeKey(evictedAt)) != null));
+        if (commit <= kept || wasEvicted) {
             return;
         }
         ChangeValue change = ChangeValue.decode(new ByteReader(value));

@@ -1,7 +1,7 @@
 package io.ibid.core.sync.context;
 
-import io.ibid.core.store.read.Published;
 import io.ibid.core.env.LinkProfile;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.wire.FaultCode;
 import io.ibid.core.sync.wire.Message;

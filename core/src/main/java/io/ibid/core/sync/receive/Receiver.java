@@ -212,7 +212,10 @@ public final class Receiver {
         return switch (start) {
             case TOKEN_DROPPED -> true;
             case WITHOUT_TOKEN -> tokens.current() == null; // a progressive backfill has a token without a position
-            case UNKNOWN, WITH_TOKEN -> phase == Phase.PREPARING && SyncThreshold.RESUME_EVICTIONS.isExceededBy(snapshot.image().evictions());
+            case UNKNOWN, WITH_TOKEN ->
+                phase == Phase.PREPARING
+                        && SyncThreshold.RESUME_EVICTIONS.isExceededBy(
+                                snapshot.image().evictions());
         };
     }
 

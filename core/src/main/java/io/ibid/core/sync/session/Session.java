@@ -1,6 +1,5 @@
 package io.ibid.core.sync.session;
 
-import io.ibid.core.store.read.Published;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.env.CheckedPhase;
 import io.ibid.core.env.ConnectionFailure;
@@ -13,6 +12,7 @@ import io.ibid.core.env.Timers;
 import io.ibid.core.error.IbidException;
 import io.ibid.core.memory.MemoryUse;
 import io.ibid.core.store.Commit;
+import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
 import io.ibid.core.sync.context.SessionContext;
 import io.ibid.core.sync.context.SessionKey;
