@@ -15,6 +15,8 @@ import io.ibid.core.store.image.DeliveredEvictions;
 import io.ibid.core.store.image.DeliveredEvictions.Totals;
 import io.ibid.core.store.image.Loss;
 import io.ibid.core.store.read.Published;
+import io.ibid.core.threshold.SyncThreshold;
+import io.ibid.core.threshold.Tuning;
 import io.ibid.core.value.DocumentId;
 import io.ibid.core.value.Value;
 import io.ibid.simulation.ContentDeliveryTest.Fixture;
@@ -30,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A server loses changes that it has acknowledged, and that their device has evicted since. */
@@ -248,6 +251,30 @@ class RestoredServerTest {
         assertThat(shop.done("2")).isEqualTo("1");
     }
 
+    /** The backup has no token for the till, and the till has too many evictions to show its own. */
+    @ParameterizedTest
+    @EnumSource(names = {"CURRENT", "V0_2_0"})
+    void a_silent_rollback_to_before_the_first_delivery_is_noticed_without_any_token(Release release) {
+        try (Tuning.Scope few =
+                Tuning.inForce().with(SyncThreshold.RESUME_EVICTIONS, 2).install()) {
+            SimulatedPeer newcomer = shop.fixture.device(Permissions.ALL);
+            List<String> orders = List.of("2", "3", "4");
+            shop.fixture.connect(newcomer, shop.server);
+            shop.lab.write(newcomer, t -> orders.forEach(order -> Lab.insert(t, "orders", order, "done", 1)));
+            shop.lab.run(3_000);
+            assertThat(orders).map(shop::done).containsOnly("1");
+            shop.fixture.disconnect(newcomer, shop.server);
+            shop.lab.write(newcomer, t -> orders.forEach(order -> Lab.evict(t, "orders", order)));
+
+            shop.server.release = release;
+            shop.restore(false);
+            shop.fixture.connect(newcomer, shop.server);
+            shop.lab.run(10_000);
+
+            assertThat(orders).map(shop::done).containsOnly("1");
+        }
+    }
+
     @Test
     void a_server_that_has_lost_nothing_gets_nothing_again() {
         shop.finishAndEvict("1", "2");
@@ -459,6 +486,20 @@ class RestoredServerTest {
         set("evict_keep_delivered_hours", 0);
         shop.lab.run(2 * MINUTE_MS);
         assertThat(losses(shop.till)).containsExactly("2");
+        assertThat(losses(shop.server)).isEmpty();
+    }
+
+    @Test
+    void a_login_that_may_neither_read_nor_write_them_lists_the_lost_changes_on_the_device() {
+        shop.finish("in the backup");
+        shop.backUp();
+        shop.finishAndEvict("evicted by the app");
+        shop.finish("evicted by the login");
+        shop.restore(true);
+        shop.logIn("b", "{\"read\": {\"queriesByCollection\": {\"menu\": [\"true\"]}}}");
+        shop.connect();
+
+        assertThat(losses(shop.till)).containsExactly("evicted by the app", "evicted by the login");
         assertThat(losses(shop.server)).isEmpty();
     }
 

@@ -123,8 +123,7 @@ final class LossInquiry {
         DocumentKey key = entry.key();
         return !entry.uncopied().isEmpty()
                 && link.isInScope(key.collection())
-                && (login.mayWrite(key.collection(), key.id())
-                        || (!entry.hasCopy() && login.mayRead(key.collection(), key.id())));
+                && (!entry.hasCopy() || login.mayWrite(key.collection(), key.id()));
     }
 
     void on(LossMessage.Missing missing) {

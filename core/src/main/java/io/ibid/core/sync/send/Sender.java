@@ -237,6 +237,11 @@ public final class Sender {
         if (reset != null) {
             session.send(reset);
         }
+        // Also for a missing or rejected token: the remote peer's backup may be older than its first token, or than our
+        // history.
+        if (resume.commit() < host.progress(remote).acknowledged()) {
+            host.deliveries().onRollback(remote, resume.commit());
+        }
         if (reset != null && reset.collections().isEmpty()) {
             if (reset.reason().provesRestore()) {
                 host.storeIdRenewal()
@@ -244,9 +249,6 @@ public final class Sender {
             }
             subscriptions.withoutLane().forEach(subscription -> subscription.reset(snapshot.commitId()));
         } else if (resume.commit() > 0) {
-            if (resume.commit() < host.progress(remote).acknowledged()) {
-                host.deliveries().onRollback(remote, resume.commit());
-            }
             lanes.live().subscriptions().addAll(subscriptions.resume(resume));
             unit.resumeAt(resume.commit());
             context.tags().resume(resume.tags());
