@@ -497,6 +497,10 @@ public final class SimulatedPeer {
                 task.run();
             } else {
                 database.readFailures().guard(task);
+                FileDisk files = files();
+                if (files != null && !files.isOpen()) {
+                    afterSalvage(this); // a salvage may fail before it has touched a file
+                }
             }
         }
 
