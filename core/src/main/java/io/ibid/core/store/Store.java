@@ -169,11 +169,6 @@ public final class Store implements AutoCloseable {
             releaseWrite();
             return null;
         }
-        if (!isSettled) {
-            // From here on the old mark would fit an older state than this.
-            Opening.settle(storage, new Batch(), identity.residence());
-            isSettled = true;
-        }
         Image before = head.newest().image();
         long commitId = before.head().commit() + (change.makesCommit() ? 1 : 0);
         ChangeWrite output = new ChangeWrite(storage, commitId, batchMemory, () -> areWritesCancelled);
@@ -284,6 +279,11 @@ public final class Store implements AutoCloseable {
         boolean isDatedAnew = Ablation.APPLYCLOCK.isOn();
         Change change = isDatedAnew ? decided.at(HybridClock.at(wall.wallMs())) : decided;
         try (output) {
+            if (!isSettled) {
+                // From here on the old mark would fit an older state than this.
+                Opening.settle(storage, new Batch(), identity.residence());
+                isSettled = true;
+            }
             Applied applied = Apply.apply(
                     before, commitId, change, head.author(before.identity().epoch()), head.opening(), output);
             output.commit(applied.batch());

@@ -85,9 +85,8 @@ final class UnitDecision {
         if (accepted.isEmpty() && behind.isEmpty()) {
             return Change.NOTHING;
         }
-        head.latest().add(news);
         long hlc = head.tick();
-        return new Change.Unit(
+        Change change = new Change.Unit(
                 hlc,
                 unit,
                 accepted,
@@ -98,6 +97,8 @@ final class UnitDecision {
                 late,
                 accepted.isEmpty() ? List.of() : unit.sidePuts(),
                 head.effects(image.identity().epoch()));
+        head.latest().add(news); // last, since a unit whose decision fails comes again
+        return change;
     }
 
     private Need.Document need(IncomingUnit.Staged staged) {
