@@ -392,12 +392,18 @@ public final class Attachments implements SideChannel {
 
     @Override
     public Handler open(ChannelLink link) {
-        AttachmentPeer peer = fetches.connected(link);
-        // On a device, most unconfirmed references are to contents that it will never fetch.
-        if (isServer && link.usesLogins()) {
-            fetches.sharing.askToVouchForAll(peer);
+        AttachmentPeer peer = new AttachmentPeer(link, fetches, fetches.inventory);
+        try {
+            fetches.connected(peer);
+            // On a device, most unconfirmed references are to contents that it will never fetch.
+            if (isServer && link.usesLogins()) {
+                fetches.sharing.askToVouchForAll(peer);
+            }
+            return peer;
+        } catch (IbidException unreadable) {
+            peer.closed(); // otherwise offers would go to the dead link for ever
+            throw unreadable;
         }
-        return peer;
     }
 
     /** The database closes: what is in flight fails with this. */

@@ -1,6 +1,5 @@
 package io.ibid.core.attachment;
 
-import io.ibid.core.channel.ChannelLink;
 import io.ibid.core.env.Logs;
 import io.ibid.core.env.Timers;
 import io.ibid.core.error.ErrorCode;
@@ -105,15 +104,13 @@ final class Fetches {
         return Collections.unmodifiableList(peers);
     }
 
-    AttachmentPeer connected(ChannelLink link) {
-        AttachmentPeer peer = new AttachmentPeer(link, this, inventory);
+    void connected(AttachmentPeer peer) {
         peers.add(peer);
         if (autoFetch != null) {
             autoFetch.connected(peer);
         }
         byId.values().stream().filter(fetch -> !peer.wasAskedFor(fetch.id)).forEach(fetch -> want(peer, fetch));
         handover.connected(peer);
-        return peer;
     }
 
     void disconnected(AttachmentPeer peer) {

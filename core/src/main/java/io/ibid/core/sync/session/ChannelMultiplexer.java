@@ -15,6 +15,7 @@ import io.ibid.core.sync.wire.Message;
 import io.ibid.core.sync.wire.ProtocolException;
 import io.ibid.core.threshold.SyncThreshold;
 import io.ibid.core.value.MalformedException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Predicate;
@@ -36,10 +37,13 @@ final class ChannelMultiplexer {
         return frame.length > 0 && frame[0] != 0;
     }
 
-    /** Opens all side channels once the handshake is complete. */
+    /** Opens all side channels once the handshake is complete. If one fails, {@link #close} closes those before it. */
     void open(Session session, RemotePeer peer) {
         ChannelLink link = new SessionLink(host, session, peer);
-        handlers = channels.stream().map(channel -> channel.open(link)).toList();
+        handlers = new ArrayList<>(channels.size());
+        for (SideChannel channel : channels) {
+            handlers.add(channel.open(link));
+        }
     }
 
     /** @throws ProtocolException when the frame is too large, belongs to no open channel, or violates its channel's protocol */
