@@ -14,6 +14,7 @@ import io.ibid.core.settings.SyncScope;
 import io.ibid.core.settings.SyncScopes;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.image.Absences;
+import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.SidePut;
 import io.ibid.core.store.read.Published;
 import io.ibid.core.store.record.DocumentKey;
@@ -109,6 +110,28 @@ class UndeliveredWorkTest {
 
     private static DocumentId id(String id) {
         return DocumentId.of(Value.of(id));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ann", "ben", "carl"})
+    void after_a_salvage_has_lost_a_change_of_user_each_user_sees_only_own_work(String next) {
+        annIsOffline(Permissions.ALL);
+        List<SidePut> salvaged = List.of(
+                new LoginTable.User(1, "ben", Permissions.ALL.toValue(), LoginTable.LOGGED_IN).put(),
+                LoginTable.presentSince(put("a/ann", "draft")),
+                LoginTable.putLostChange(1));
+        put("a/ben", "draft");
+        database().writer().submit(head -> head.localState(salvaged), decided -> {});
+        lab.run(200);
+
+        logInOffline(next, Shops.of("a"));
+
+        assertThat(List.of("ann", "ben"))
+                .allSatisfy(user ->
+                        assertThat(text(till, "a/" + user).equals("draft")).isEqualTo(user.equals(next)));
+        logIn("ann", Permissions.ALL);
+        logIn("ben", Permissions.ALL);
+        assertThat(List.of(text(server, "a/ann"), text(server, "a/ben"))).containsOnly("draft");
     }
 
     @Test

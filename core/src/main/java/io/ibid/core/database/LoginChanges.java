@@ -53,6 +53,9 @@ final class LoginChanges {
     private @Nullable Rights newest;
     private boolean hasWarned;
 
+    /** Whether the store may hold a {@linkplain LoginTable#lostChange lost change of user}. */
+    private boolean mayHaveLostChange;
+
     /** See {@link Database#setLogin(Login, Runnable, Consumer)}. */
     record Caller(Runnable applied, Consumer<IbidException> failed) {}
 
@@ -114,9 +117,11 @@ final class LoginChanges {
                     .distinct()
                     .count();
             // The first user takes over what the store holds.
-            deliveries.setChangingUser(users > (present == null ? 1 : 0));
+            mayHaveLostChange = LoginTable.lostChange(now.image()) != null;
+            deliveries.setChangingUser(users > (present == null ? 1 : 0) || (mayHaveLostChange && !queue.isEmpty()));
         } catch (IbidException unreadable) {
             log.debug("Reading the present user failed, and will be retried: {}", unreadable.getMessage());
+            mayHaveLostChange = true;
             deliveries.setChangingUser(true);
             env.timers().after(RETRY_DELAY_MS, this::updateAdmission);
         }
@@ -129,7 +134,13 @@ final class LoginChanges {
             return;
         }
         Rights rights = next.rights;
-        if (rights.userId() == null) {
+        if (mayHaveLostChange) {
+            deliveries.expectRemotePeer();
+            submit(head -> LoginDecision.repeatLostChange(head, deliveries), decided -> {
+                mayHaveLostChange = false;
+                startNext();
+            });
+        } else if (rights.userId() == null) {
             submit(head -> LoginDecision.logOut(head, next.lastCommitMax), decided -> finish());
         } else {
             deliveries.expectRemotePeer();

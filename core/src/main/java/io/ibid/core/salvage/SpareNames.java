@@ -10,6 +10,7 @@ import io.ibid.core.storage.file.StoreCipher;
 import io.ibid.core.store.check.DamagedTables;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.record.Keys;
+import io.ibid.core.store.record.RetainedKeys;
 import io.ibid.core.value.ByteReader;
 import io.ibid.core.value.ByteWriter;
 import java.io.IOException;
@@ -124,6 +125,7 @@ public final class SpareNames {
     /** Puts back what the store has lost, unless the copy is of another history. */
     static void restore(List<Batch.Put> entries, DamagedTables tables, long headCommit) {
         Snapshot snapshot = tables.snapshot();
+        int formerUser = LoginTable.presentNumber(snapshot);
         boolean isForeign = false;
         boolean areUsersAhead = false;
         for (Batch.Put entry : entries) {
@@ -146,6 +148,20 @@ public final class SpareNames {
             }
         }
         tables.endStep();
+        noteLostChangeOfUser(formerUser, tables, headCommit);
+    }
+
+    /** The commit that has changed the user has also hidden the former one's work. So the store stays that user's until the next login repeats it. */
+    private static void noteLostChangeOfUser(int formerUser, DamagedTables tables, long headCommit) {
+        int user = LoginTable.presentNumber(tables.snapshot());
+        if (user != formerUser
+                && LoginTable.user(tables.snapshot(), formerUser) != null
+                && tables.mayHaveLost(Keys.DOCUMENTS)
+                && tables.mayHaveLost(RetainedKeys.TABLE)) {
+            LoginTable.presentNumber(formerUser).writeTo(tables.batch(), 0);
+            LoginTable.putLostChange(user).writeTo(tables.batch(), headCommit);
+            tables.endStep();
+        }
     }
 
     private static long commitOf(byte[] localState) {

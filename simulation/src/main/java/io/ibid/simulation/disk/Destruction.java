@@ -64,7 +64,7 @@ public final class Destruction {
                             .anyMatch(entry -> Arrays.equals(entry.key(), key) && Arrays.equals(entry.value(), value));
                     boolean isName = isName(key, Keys.ACTORS) || isName(key, Keys.COLLECTION_NAMES);
                     isTotal |= key[0] == Keys.PARTS || (isName && !isSpared && isInTable(after, key));
-                    coversUsers |= isOfUsers(key) && !isSpared && isInTable(after, key);
+                    coversUsers |= isOfUsers(key) && !isSpared;
                 }
             });
         } catch (IOException failure) {
@@ -78,7 +78,7 @@ public final class Destruction {
                         key.length >= prefix.length && Arrays.equals(key, 0, prefix.length, prefix, 0, prefix.length));
     }
 
-    /** A name or user in the lost part of the journal concerns only the documents in that part. */
+    /** A name in the lost part of the journal concerns only the documents in that part. */
     private static boolean isInTable(Snapshot damaged, byte[] key) {
         try {
             damaged.get(key);

@@ -30,6 +30,7 @@ import io.ibid.core.store.Store;
 import io.ibid.core.store.check.Check;
 import io.ibid.core.store.decision.Transaction;
 import io.ibid.core.store.decision.WriteSettings;
+import io.ibid.core.store.image.LocalStateTable;
 import io.ibid.core.store.image.LoginTable;
 import io.ibid.core.store.image.LossTable;
 import io.ibid.core.store.image.StoreIdentity;
@@ -323,6 +324,38 @@ class SalvageFaultsTest {
                 assertThat(SpareNames.read(folder.afterPowerCut(random), cipher))
                         .anyMatch(entry -> entry.key()[0] == Keys.LOCAL_STATE);
             }
+        }
+    }
+
+    @Test
+    void a_change_of_user_that_the_journal_has_lost_is_left_to_be_repeated() {
+        SimulatedFolder folder = original.afterKill();
+        Storage writing = open(folder);
+        for (int number = 0; number < 2; number++) {
+            Batch login = new Batch();
+            new LoginTable.User(number, "user-" + number, Value.Struct.EMPTY, LoginTable.LOGGED_IN)
+                    .put()
+                    .writeTo(login, ORDERS);
+            LoginTable.presentNumber(number).writeTo(login, ORDERS);
+            Batch later = new Batch();
+            LocalStateTable.put("test", "filler", Value.of("x".repeat(2_000))).writeTo(later, ORDERS);
+            for (Batch batch : List.of(login, later, later)) {
+                writing.write(batch);
+                writing.sync();
+            }
+        }
+        SimulatedFolder damaged = folder.afterKill();
+        for (String name :
+                damaged.names().stream().filter(each -> each.endsWith(".wal")).toList()) {
+            String content = new String(damaged.content(name), StandardCharsets.ISO_8859_1);
+            damaged.setContent(name, content.replace("user-1", "??????").getBytes(StandardCharsets.ISO_8859_1));
+        }
+
+        try (Storage storage = open(damaged);
+                Store store = Store.open(storage, identity, clock, randomness);
+                Published state = store.published()) {
+            assertThat(LoginTable.present(state.image()).id()).isEqualTo("user-0");
+            assertThat(LoginTable.lostChange(state.image()).id()).isEqualTo("user-1");
         }
     }
 }

@@ -96,11 +96,33 @@ public final class LoginDecision {
             }
             return puts.isEmpty() ? Change.NOTHING : head.localState(puts);
         }
-        Transaction transaction = transaction(head);
         long leftAt = Math.min(former.loggedOutAt(), Math.min(lastCommitMax, head.commitId()));
+        return changeUser(head, former, leftAt, LoginTable.LOGGED_IN, puts);
+    }
+
+    /** Repeats the change of user that a salvage has lost, if there is one. This precedes every other step. */
+    public static Change repeatLostChange(Head head, DeliveryStatus delivery) {
+        Image image = head.image();
+        User user = LoginTable.lostChange(image);
+        User former = LoginTable.present(image);
+        if (user == null || former == null) {
+            return Change.NOTHING;
+        }
+        List<SidePut> puts = new ArrayList<>(List.of(LoginTable.putLostChange(null)));
+        return new LoginDecision(user.id(), Permissions.parse(user.permissions()), delivery)
+                .changeUser(head, former, LoginTable.presentSince(image), user.loggedOutAt(), puts);
+    }
+
+    /**
+     * @param leftAt the former user's last commit
+     * @param loggedOutAt that of this login's user
+     */
+    private Change changeUser(Head head, User former, long leftAt, long loggedOutAt, List<SidePut> puts) {
+        Image image = head.image();
+        Transaction transaction = transaction(head);
         hideWork(head, transaction, leftAt);
         int number = chooseNumber(image, former, puts);
-        puts.add(user(number).put());
+        puts.add(new User(number, userId, permissions.toValue(), loggedOutAt).put());
         puts.add(LoginTable.presentNumber(number));
         puts.add(LoginTable.presentSince(leftAt));
         puts.add(Absences.of(image, former.number()).leaving(head.commitId()).put(former.number()));
@@ -119,6 +141,7 @@ public final class LoginDecision {
         User former = LoginTable.present(image);
         ReadRules rules = LoginTable.readRules(image);
         return (former == null || former.id().equals(userId))
+                && LoginTable.lostChange(image) == null
                 && (permissions.readsEverything()
                         || (rules != null && rules.isSwept() && rules.rules().equals(readRules())));
     }

@@ -18,6 +18,7 @@ public final class LoginTable {
     private static final String LOGIN = "login";
     private static final String USERS = "users";
     private static final String PRESENT = "user";
+    private static final String LOST_CHANGE = "lost change to";
     private static final String TURN = "user since";
 
     private static final String FORMER_RIGHTS = "former rights";
@@ -77,7 +78,7 @@ public final class LoginTable {
         return presentNumber(image.snapshot());
     }
 
-    private static int presentNumber(Snapshot snapshot) {
+    public static int presentNumber(Snapshot snapshot) {
         return LocalStateTable.get(snapshot, LOGIN, PRESENT) instanceof Value.Int(long number)
                 ? Math.toIntExact(number)
                 : 0;
@@ -85,6 +86,18 @@ public final class LoginTable {
 
     public static SidePut presentNumber(int number) {
         return LocalStateTable.put(LOGIN, PRESENT, Value.of(number));
+    }
+
+    /** The user to whom the device was changed by a commit that a salvage has lost, until that change is repeated; else null. */
+    public static @Nullable User lostChange(Image image) {
+        return LocalStateTable.get(image.snapshot(), LOGIN, LOST_CHANGE) instanceof Value.Int(long number)
+                ? user(image.snapshot(), Math.toIntExact(number))
+                : null;
+    }
+
+    /** @param number null removes the entry */
+    public static SidePut putLostChange(@Nullable Integer number) {
+        return LocalStateTable.put(LOGIN, LOST_CHANGE, number == null ? null : Value.of(number.intValue()));
     }
 
     /** The last commit of the users before the present one; 0 if there were none. */
@@ -114,7 +127,11 @@ public final class LoginTable {
     }
 
     static @Nullable User present(Snapshot snapshot) {
-        String name = Integer.toString(presentNumber(snapshot));
+        return user(snapshot, presentNumber(snapshot));
+    }
+
+    public static @Nullable User user(Snapshot snapshot, int number) {
+        String name = Integer.toString(number);
         return user(name, LocalStateTable.get(snapshot, USERS, name));
     }
 
