@@ -2,10 +2,14 @@ package io.ibid.simulation;
 
 import static io.ibid.simulation.AttachmentLab.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ibid.core.attachment.Content;
 import io.ibid.core.auth.Grant;
 import io.ibid.core.auth.Permissions;
+import io.ibid.core.channel.ChannelLink;
+import io.ibid.core.error.ErrorCode;
+import io.ibid.core.error.IbidException;
 import io.ibid.core.threshold.QueryThreshold;
 import io.ibid.core.threshold.TableThreshold;
 import io.ibid.core.threshold.Tuning;
@@ -13,6 +17,7 @@ import io.ibid.simulation.ContentDeliveryTest.Fixture;
 import io.ibid.simulation.disk.Inspection;
 import io.ibid.simulation.machine.FileDisk;
 import io.ibid.simulation.machine.SimulatedPeer;
+import java.lang.reflect.Proxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -57,6 +62,32 @@ class ReadFailureTest extends SessionFixture {
                             assertThat(AttachmentLab.read(server, photo.id())).isEqualTo(bytes((int) photo.length())));
             assertThat(Lab.process(server).database().writer().isReadOnly()).isFalse();
         }
+    }
+
+    @Test
+    void a_link_whose_opening_has_failed_is_no_longer_used() {
+        Fixture fixture = new Fixture();
+        device = fixture.device(Permissions.ALL);
+        List<byte[]> sent = new ArrayList<>();
+        ChannelLink aborted = (ChannelLink) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {ChannelLink.class},
+                (link, method, arguments) -> switch (method.getName()) {
+                    case "storeId" -> throw new IbidException(ErrorCode.STORE_BACKEND, "input/output error");
+                    case "send" -> sent.add((byte[]) arguments[0]);
+                    case "peerKey" -> fixture.server.peerKey();
+                    case "grant" -> Grant.SERVER;
+                    default -> true;
+                });
+        assertThatThrownBy(() -> Lab.process(device).database().attachments().open(aborted))
+                .hasMessage("input/output error");
+
+        Content missing = AttachmentLab.elsewhere(bytes(2_000));
+        fixture.photos.refer(device, "photo", missing);
+        fixture.photos.fetch(device, missing);
+        fixture.lab.run(1_000);
+
+        assertThat(sent).isEmpty();
     }
 
     @Test

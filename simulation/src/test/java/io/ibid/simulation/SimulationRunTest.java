@@ -12,8 +12,6 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** Peers that write, sync and fail in virtual time: nothing may be lost, half visible, out of order or different in the end. */
@@ -70,14 +68,11 @@ class SimulationRunTest {
         assertThat(destroyedWrites).isPositive();
     }
 
-    @ParameterizedTest(name = "{1}")
+    /** In this storm a full disk refuses the mark that precedes a store's first write, and the unit is decided again. */
+    @Test
     @Tag("slow")
-    @CsvSource({
-        "53001743, a unit that is decided again after a failed first write counts no causal gap",
-        "54002995, a handshake that a read error has aborted leaves no link for offers"
-    })
-    void storms_that_have_found_faults_keep_every_promise(long seed, String rule) {
-        run(seed, seed, RunOptions.STORMY.tiny());
+    void a_unit_whose_first_write_has_failed_counts_no_causal_gap() {
+        run(53_001_743, 53_001_743, RunOptions.STORMY.tiny());
     }
 
     /** {@link RuleTest} runs the first forty. */
