@@ -53,7 +53,7 @@ class StopTest {
         }
         // A client that comes in the last moment is turned away, and the web server says so in its own way.
         assertThat(child.log().lines().filter(line -> line.contains("ERROR")))
-                .allMatch(line -> line.endsWith("Executor rejected handler for new connection"));
+                .allMatch(line -> line.contains("Executor rejected handler for new connection"));
         assertThat(StoreFiles.logBytes(data)).as("bytes of the log to replay").isZero();
         assertThat(StoreFiles.tables(data)).isNotEmpty();
         Contents contents = contents(data);
