@@ -51,8 +51,9 @@ final class Folders {
                 : Stream.of(children).mapToLong(child -> bytes(child.toPath())).sum();
     }
 
+    /** The reserve is no data. */
     static void awaitAtMost(Path folder, long bytes) {
-        Wait.until(() -> bytes(folder), size -> size <= bytes);
+        Wait.until(() -> bytes(folder) - bytes(folder.resolve("ibid_reserve")), size -> size <= bytes);
     }
 
     /** The copy of an open, idle folder is what a killed process leaves. */
