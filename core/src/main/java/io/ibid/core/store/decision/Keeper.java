@@ -48,7 +48,11 @@ final class Keeper {
         if (!delivery.endsAtServer(key.collection()) || !wasDeliveredFromHere(record)) {
             return null;
         }
-        return keep(key, Math.min(record.commit(), delivery.settledUpTo(key)), record.sizeBytes());
+        // A server may acknowledge a later commit without storing its token, which would then look like a rollback.
+        long written = delivery.answersForAllAuthors()
+                ? record.commit()
+                : ChangeValue.of(image, record).lastOwnCommit(record);
+        return keep(key, Math.min(written, delivery.settledUpTo(key)), record.sizeBytes());
     }
 
     private boolean wasDeliveredFromHere(Record record) {
