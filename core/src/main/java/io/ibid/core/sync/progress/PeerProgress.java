@@ -41,6 +41,9 @@ public final class PeerProgress {
     /** Our greatest commit that the peer has acknowledged. Documents at or below it may still be set aside. It only grows for one store. */
     private long acknowledged;
 
+    /** Whether the last RESUME had no token, although the peer had acknowledged commits. */
+    private boolean hasResumedWithoutToken;
+
     /**
      * The commit up to which the peer has all that it may have under the current filter, except set-aside documents. It is not stored, and is 0 while a backfill or a widened filter leaves older documents to send.
      */
@@ -220,6 +223,16 @@ public final class PeerProgress {
             delivered = isDelivered ? commit : 0;
             markSeen();
         }
+    }
+
+    /**
+     * Notes the commit of a RESUME, and returns whether it is behind what the remote peer has acknowledged. Of several in a row without a
+     * token only the first counts: a peer with many evictions keeps dropping its token, and would get the same copies in every session.
+     */
+    public boolean mayHaveRolledBack(long resumedCommit) {
+        boolean isRepeated = resumedCommit == 0 && hasResumedWithoutToken;
+        hasResumedWithoutToken = resumedCommit == 0 && acknowledged() > 0;
+        return resumedCommit < acknowledged() && !isRepeated;
     }
 
     /** Our greatest commit that the peer has acknowledged. It passes the documents that are set aside. */

@@ -239,7 +239,7 @@ public final class Sender {
         }
         // Also for a missing or rejected token: the remote peer's backup may be older than its first token, or than our
         // history.
-        if (resume.commit() < host.progress(remote).acknowledged()) {
+        if (host.progress(remote).mayHaveRolledBack(resume.commit())) {
             host.deliveries().onRollback(remote, resume.commit());
         }
         if (reset != null && reset.collections().isEmpty()) {
