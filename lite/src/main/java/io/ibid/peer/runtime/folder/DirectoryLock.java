@@ -126,7 +126,7 @@ final class DirectoryLock implements AutoCloseable {
         return !isClosed;
     }
 
-    /** Not if the second file is gone as well, as while somebody empties the folder. */
+    /** Recreates the removed lock file. Returns false if the second one is gone too, as when the folder is being emptied, or if another process was faster. */
     private boolean tryToLockAgain() throws IOException {
         if (!second.stamp().isOfSameFile(FileStamp.of(second.path()))) {
             return false;
